@@ -1,2 +1,2 @@
 -- The names that programs have chosen and hold. Values: what all such names begin with, what stands behind them all.
-SELECT name FROM {table} WHERE name > ? AND name < ? AND owner <> '' AND expires_at > {now}
+SELECT name FROM {table} WHERE name > ? AND name < ? AND owner <> '' AND NOT {expired}

@@ -7,6 +7,6 @@ CREATE TABLE IF NOT EXISTS `indexer_lock` (
   owner VARBINARY(255) NOT NULL DEFAULT '' COMMENT 'the holder as node:pid:run, or empty if the lock is free',
   expires_at BIGINT NOT NULL DEFAULT 0 COMMENT 'when the lock expires unless it is renewed',
   ledger VARBINARY(16000) NOT NULL DEFAULT '' COMMENT 'the state of the job, as JSON',
-  writes BIGINT NOT NULL DEFAULT 0 COMMENT 'incremented on every change',
+  writes BIGINT NOT NULL DEFAULT 0 COMMENT 'changes with every write, and encodes whether the run relies on Redis',
   PRIMARY KEY (name)
 ) ENGINE = InnoDB ROW_FORMAT = DYNAMIC

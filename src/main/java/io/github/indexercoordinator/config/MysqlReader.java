@@ -29,7 +29,7 @@ record MysqlReader(Values values, NamedFiles files) {
                 values.get(Schema.MYSQL_TABLE),
                 values.get(Schema.MYSQL_COMMAND_TIMEOUT),
                 values.get(Schema.MYSQL_REQUIRED),
-                uriFromEnvPhp && !values.has(Schema.MYSQL_REQUIRED.path()));
+                uriFromEnvPhp && !values.get(Schema.MYSQL_REQUIRED));
         if (settings.uri().isEmpty()) {
             checkAbsent();
             return Optional.empty();

@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param table the table of the lease rows
  * @param commandTimeout the timeout of one statement
  * @param required whether a run needs a lease in this store to start
- * @param requiredByMagento whether this is the database from {@code env.php} and {@code mysql.required} is not set; see
+ * @param requiredByMagento whether this is the database from {@code env.php} and {@code mysql.required} is false; see
  *     {@link Configuration#requiresMysqlLease}
  */
 public record MysqlSettings(

@@ -66,21 +66,10 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
         refuseUnknownDatabase(active, loaded);
         restartRequired.removeIf(path ->
                 active.settings().isLeftToEnvPhp(path) && loaded.settings().isLeftToEnvPhp(path));
-        // An explicit mysql.required: false equals the default, so the comparison above misses it. It still needs a
-        // restart, because it stops Magento's jobs from requiring MySQL.
-        if (active.mysql().isPresent() == loaded.mysql().isPresent()
-                && isRequiredByMagento(active) != isRequiredByMagento(loaded)
-                && restartRequired.stream().noneMatch(path -> path.startsWith("mysql."))) {
-            restartRequired.add(Schema.MYSQL_REQUIRED.path());
-        }
         checkLeases(loaded, SlowestStore.of(active.redis(), active.mysql()));
         EffectiveSettings merged =
                 loaded.settings().withValues(settings, active.settings().importedDatabase());
         return new ReloadPlan(merge(active, loaded, merged), restartRequired);
-    }
-
-    private static boolean isRequiredByMagento(Configuration configuration) {
-        return configuration.mysql().filter(MysqlSettings::requiredByMagento).isPresent();
     }
 
     /**

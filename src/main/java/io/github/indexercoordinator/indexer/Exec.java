@@ -178,8 +178,8 @@ public final class Exec {
         record Held(Holder holder) implements Result {}
 
         /**
-         * Too few lock stores were available to grant a lock. The reason is present if the stores respond, but earlier
-         * holders must first get time to restore their locks.
+         * Too few lock stores were available to grant a lock. The reason is present if a store responds, but MySQL is
+         * missing or earlier holders must first get time to restore their locks.
          */
         record Unanswered(Optional<String> reason) implements Result {}
 
@@ -306,7 +306,7 @@ public final class Exec {
         return true;
     }
 
-    /** Renews without waiting for the next heartbeat, because a store has reconnected and may have lost the locks. */
+    /** Renews without waiting for the next heartbeat, because a store has gone down or has reconnected. */
     public void renewNow() {
         if (execution != null) {
             execution.work.renewNow();

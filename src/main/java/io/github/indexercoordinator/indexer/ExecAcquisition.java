@@ -46,6 +46,7 @@ final class ExecAcquisition {
     private Result refusal = new Result.GivenUp();
     private boolean cancelled;
     private boolean racing;
+    private boolean lacksGrantor;
     private Duration deadline = Duration.ZERO;
     private Duration lastResponse = Duration.ZERO;
     private Duration refreshReservationAt = Duration.ZERO;
@@ -71,6 +72,7 @@ final class ExecAcquisition {
     }
 
     private Decision.Answer decide(Ledger ledger, LockObservation locks, String token) {
+        lacksGrantor = locks.lacksGrantor();
         RunInfo info = order.info().withStart(locks.clockMicros() / 1000);
         if (awaitsOtherServers()) {
             return SlotCall.testWrite(ledger, locks);
@@ -180,6 +182,14 @@ final class ExecAcquisition {
         Duration left = timeUntil(deadline);
         if (awaitsOtherServers()) {
             return refuse(new Result.AwaitsOtherServers());
+        }
+        if (lacksGrantor
+                && outcome.answer().kind() == Decision.Kind.WAITS
+                && outcome.holder().isEmpty()) {
+            boolean callerRepeats = order.slot().isPresent() && !order.resumes();
+            return callerRepeats || left.isZero()
+                    ? giveUp(new Result.Unanswered(Optional.of(ExecMessages.NO_GRANTOR)))
+                    : retryIn(shorter(slowPoll(), left));
         }
         if (order.slot().isPresent() && !order.resumes()) {
             return refuse(new Result.SlotRefused(outcome.answer().kind(), blocker(outcome)));

@@ -13,6 +13,8 @@ import java.util.Optional;
  * holds the locks.
  */
 public record ExecMessages(List<String> locks) {
+    static final String NO_GRANTOR = "MySQL, which grants the locks, is unavailable";
+
     public static String needsSharedStore(String option) {
         return "exec " + option + " needs a shared lock store, but redis.topology is none; configure Redis or MySQL";
     }

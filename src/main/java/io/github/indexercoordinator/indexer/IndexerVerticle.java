@@ -73,9 +73,9 @@ public final class IndexerVerticle extends VerticleBase {
         publishLocally(eventBus, RECONNECTED, store);
     }
 
-    /** Reports to the jobs of this JVM that this store is unreachable. */
-    public static void storeDown(EventBus eventBus, String store) {
-        publishLocally(eventBus, STORE_DOWN, store);
+    /** Reports to the jobs of this JVM that a store is unreachable. */
+    public static void storeDown(EventBus eventBus) {
+        publishLocally(eventBus, STORE_DOWN, "");
     }
 
     /** Reports to the jobs of this JVM that a run is known to be dead, and that its locks have been freed. */
@@ -131,7 +131,7 @@ public final class IndexerVerticle extends VerticleBase {
         bus.<JsonObject>localConsumer(TriggerRouter.address(settings.id()), message -> onTrigger(created, message));
         bus.localConsumer(statusAddress(settings.id()), request -> request.reply(created.status()));
         bus.<JsonObject>localConsumer(eventAddress(settings.id()), event -> created.onEvent(event.body()));
-        bus.<String>localConsumer(STORE_DOWN, store -> created.onStoreDown(store.body()));
+        bus.localConsumer(STORE_DOWN, notice -> created.onStoreDown());
         bus.<String>localConsumer(RECONNECTED, store -> created.onReconnected(store.body()));
         bus.<JsonObject>localConsumer(
                 EXPIRED,

@@ -32,7 +32,6 @@ import io.github.indexercoordinator.lock.RaceOutcome;
 import io.github.indexercoordinator.lock.Reservation;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.TriggerRequest;
-import io.github.indexercoordinator.lock.UnreachableRuns;
 import io.github.indexercoordinator.time.Timers;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.AsyncResult;
@@ -102,7 +101,6 @@ public final class JobWorker {
     private final RunPermits permits;
     private final Duration createdAt;
     private final LedgerMemory memory = new LedgerMemory();
-    private final UnreachableRuns unreachableRuns = new UnreachableRuns();
     private final TriggerReplies replies;
     private final PendingTriggers triggers;
     private final PollTimer polls;
@@ -130,7 +128,6 @@ public final class JobWorker {
         replies = new TriggerReplies(resources, this::events, this::coveredBy);
         triggers = new PendingTriggers(resources, replies);
         polls = new PollTimer(this::pollPolicy, this::race, timers, resources.clock(), resources.random());
-        memory.waitFor(unreachableRuns);
         setup = setUp(job);
     }
 
@@ -439,7 +436,6 @@ public final class JobWorker {
      */
     public void onEvent(JsonObject message) {
         EventReader.read(message).map(PublishedEvent::event).ifPresent(event -> {
-            unreachableRuns.onEvent(event, resources.clock().now());
             boolean thisJob = event.indexer().filter(id::equals).isPresent();
             if (event instanceof LockRevoked && run != null) {
                 run.renewNow(); // The renewal shows whether this run's lock was revoked.
@@ -472,7 +468,6 @@ public final class JobWorker {
 
     /** Reports that this node has freed the locks of a run of any job, after proving that the run is dead. */
     public void onLockExpired(String job, String ownerToken) {
-        unreachableRuns.ended(ownerToken);
         if (job.equals(id)) {
             memory.reconnects().ownerDied(ownerToken);
             polls.schedule(PollPolicy::afterOwnLockExpired);
@@ -497,14 +492,15 @@ public final class JobWorker {
                 || !triggers.isEmpty();
     }
 
-    /** Reports that this node has lost its connection to a store. */
-    public void onStoreDown(String store) {
-        unreachableRuns.storeDown(store, resources.clock().now());
+    /** Reports that this node has lost its connection to a store, on which a run must then stop relying. */
+    public void onStoreDown() {
+        if (run != null) {
+            run.renewNow();
+        }
     }
 
     /** Reports that a store has connected. Events may have been missed, and the store may have lost locks. */
     public void onReconnected(String store) {
-        unreachableRuns.storeUp(store, resources.clock().now());
         memory.reconnects().connected(store, resources.clock().now());
         if (run != null) {
             run.renewNow();
@@ -585,7 +581,6 @@ public final class JobWorker {
 
     private Setup setUp(IndexerSettings job) {
         RunEvents events = new RunEvents(job.lockNames(), job.ttl(), resources.json(), resources.wallClock());
-        Optional<String> requiredStore = requiredStore();
         LockTerms terms = new LockTerms(
                 job.lockNames(),
                 Reservation.yieldedToBy(job),
@@ -593,12 +588,11 @@ public final class JobWorker {
                 job.heartbeat(),
                 GuardTerm.stoppingTime(job.killGrace()),
                 job.whenBusy() == WhenBusy.QUEUE,
-                requiredStore,
+                requiredStore(),
                 events);
         PlacementRule rule = new PlacementRule(
                 job,
                 resources,
-                requiredStore,
                 new HandoffWait(
                         () -> resources.peers().youngerNodeMayRun().apply(job), () -> context.execute(this::race)),
                 this::draining,

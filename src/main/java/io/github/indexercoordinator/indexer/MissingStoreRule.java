@@ -9,11 +9,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides whether a node that cannot use one of two lock stores holds back a run that it could otherwise start. A lease
- * that is held in only one store is unknown to the other, which would grant a second lease if the first store failed.
- *
- * <p>The run is held back indefinitely if the job requires the missing store. Otherwise it is left for up to 30 seconds
- * to a node that can use both stores, if there is one. Used from the job's context.
+ * Leaves a run for up to 30 seconds to a node that can use both lock stores, if this node cannot. A run that holds its
+ * locks in both survives the outage of either. Used from the job's context.
  */
 final class MissingStoreRule {
     /**
@@ -28,7 +25,6 @@ final class MissingStoreRule {
      */
     private static final Duration MAX_COUNTED_GAP = Duration.ofSeconds(5);
 
-    private final Optional<String> requiredStore;
     private final BooleanSupplier betterNodeExists;
     private Optional<Wait> wait = Optional.empty();
 
@@ -42,12 +38,10 @@ final class MissingStoreRule {
     private record Wait(long afterFence, Duration length, Duration checkedAt) {}
 
     /**
-     * @param requiredStore the store without which this job never starts
      * @param betterNodeExists whether another node that may run the job reports that it can use both Redis and the
      *     optional MySQL store
      */
-    MissingStoreRule(Optional<String> requiredStore, BooleanSupplier betterNodeExists) {
-        this.requiredStore = requiredStore;
+    MissingStoreRule(BooleanSupplier betterNodeExists) {
         this.betterNodeExists = betterNodeExists;
     }
 
@@ -56,18 +50,13 @@ final class MissingStoreRule {
      * keeps the run from starting.
      */
     void recordWait(Ledger ledger, LockObservation locks) {
-        if (!lacksRequiredStore(locks) && prefersOtherNode(locks)) {
+        if (prefersOtherNode(locks)) {
             wait = Optional.of(new Wait(ledger.fence(), waited(ledger, locks), locks.readAt()));
         }
     }
 
     boolean holdsBack(Ledger ledger, LockObservation locks) {
-        return lacksRequiredStore(locks)
-                || (prefersOtherNode(locks) && waited(ledger, locks).compareTo(HEAD_START) < 0);
-    }
-
-    private boolean lacksRequiredStore(LockObservation locks) {
-        return requiredStore.filter(locks.missingStores()::contains).isPresent();
+        return prefersOtherNode(locks) && waited(ledger, locks).compareTo(HEAD_START) < 0;
     }
 
     private boolean prefersOtherNode(LockObservation locks) {

@@ -244,7 +244,7 @@ final class PendingTriggers {
             if (kinds.get(i) == Kind.WAITS) {
                 next.reply()
                         .accept(replies.queued(
-                                next.trigger(), reason, answer.ledger().wantedFence(), holder));
+                                next.trigger(), reason, answer.ledger().fenceForAllTriggers(), holder));
             } else {
                 skip(next, kinds.get(i), holder);
             }

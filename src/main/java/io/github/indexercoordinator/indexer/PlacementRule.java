@@ -42,7 +42,6 @@ final class PlacementRule implements Race.Rule {
     PlacementRule(
             IndexerSettings job,
             RunResources resources,
-            Optional<String> requiredStore,
             HandoffWait handoff,
             BooleanSupplier draining,
             BooleanSupplier acquirePermit) {
@@ -58,7 +57,6 @@ final class PlacementRule implements Race.Rule {
         this.peers = resources.peers();
         boolean hasFallback = resources.stores().haveOptionalFallback();
         missingStore = new MissingStoreRule(
-                requiredStore,
                 () -> hasFallback && hasOtherEligible(peers.nodesWithAllStores().get()));
         this.handoff = handoff;
         this.draining = draining;
@@ -133,6 +131,9 @@ final class PlacementRule implements Race.Rule {
         }
         if (draining.getAsBoolean()) {
             return Optional.of(QueueReason.DRAINING);
+        }
+        if (locks.lacksGrantor()) {
+            return Optional.of(QueueReason.STORE);
         }
         missingStore.recordWait(ledger, locks);
         if (missingStore.holdsBack(ledger, locks)) {

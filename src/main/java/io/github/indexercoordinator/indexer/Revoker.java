@@ -52,7 +52,7 @@ public record Revoker(LiveConfiguration live, LockOperations locks, EventJson js
                     by,
                     run.node(),
                     run.ownerToken(),
-                    run.remainingTtl(),
+                    run.expiresIn(),
                     now || run.node().isEmpty());
             LockEvent storeEvent = new LockEvent(
                     run.ownerToken(),

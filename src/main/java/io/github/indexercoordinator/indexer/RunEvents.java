@@ -101,7 +101,7 @@ public final class RunEvents implements LockTerms.EventFactory {
                 reason,
                 holder.flatMap(Holder::node),
                 holder.map(Holder::ownerToken),
-                holder.flatMap(Holder::remainingTtl),
+                holder.flatMap(Holder::expiresIn),
                 holder.map(Holder::store),
                 holder.flatMap(Holder::runningFor),
                 waited);

@@ -11,8 +11,7 @@ import java.util.Set;
  * {@code exec --slot}. The record outlasts later runs, because they do not complete its work.
  *
  * @param at when the run was abandoned
- * @param startedAtMillis when the run started, since 1970. If the run was only discovered after a split, this is
- *     instead the start of the job's second-newest run at the time of the discovery.
+ * @param startedAtMillis when the run started, since 1970
  * @param nextWasQueued whether the following run had already been requested when this one was abandoned
  * @param byExec whether the run was an {@code exec --slot}
  * @param unknown whether the run may have completed after all, with its result in a lock store that was unreachable
@@ -88,29 +87,6 @@ public record AbandonedRun(
                 SlotRun.is(ledger, run.fence()),
                 /* unknown= */ false);
         return ledger.with(FIELD, run.fence(), Optional.of(abandoned));
-    }
-
-    /**
-     * Records a run that later runs have replaced in the ledger without knowing of it, as after a split. The record
-     * {@linkplain #isOpenIn stays open} until one more run starts.
-     */
-    static Ledger recordReplaced(Ledger ledger, long fence, TrackedRun run, long atMillis) {
-        AbandonedRun abandoned = new AbandonedRun(
-                run.node(),
-                run.runId(),
-                Instant.ofEpochMilli(atMillis),
-                startBeforeLast(ledger),
-                /* nextWasQueued= */ true,
-                run.byExec(),
-                /* unknown= */ true);
-        return ledger.withNewest(FIELD, fence, Optional.of(abandoned));
-    }
-
-    /** Whether the record described a run with a larger fencing token than {@code fence}, and has been withdrawn. */
-    static boolean isWithdrawnAfter(Ledger ledger, long fence) {
-        return ledger.get(FIELD)
-                .filter(run -> run.fence() > fence && run.value().isEmpty())
-                .isPresent();
     }
 
     private static long startBeforeLast(Ledger ledger) {

@@ -79,6 +79,9 @@ public final class AtMostOnce {
      * @param token the caller's owner token. A run with this token has not started yet, and is not abandoned.
      */
     static Optional<Ledger> abandonExpired(Ledger ledger, LockObservation locks, String token) {
+        if (locks.doubt() != LockObservation.Doubt.NONE) {
+            return Optional.empty();
+        }
         return unsettledMark(ledger)
                 .filter(mark ->
                         hasLostLock(ledger, mark, locks) && !mark.value().equals(token))

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.LedgerReader.Reading;
+import io.github.indexercoordinator.lock.LockObservation.Doubt;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -117,7 +118,8 @@ final class Attempt {
                 reading.earliestClock(),
                 race.memory().storeClock().undatedFence(),
                 readAt,
-                stores.namesExcept(writable));
+                stores.namesExcept(writable),
+                doubt(obstacles, writable));
         Answer answer = restoringLostState(decide(reading, locks), reading, locks);
         if (needsAnotherRead(answer, reading)) {
             return retry();
@@ -127,7 +129,7 @@ final class Attempt {
             race.recovery().reset();
             return write(answer, reading);
         }
-        Optional<Duration> wait = waitForHolders(answer, reading, writable);
+        Optional<Duration> wait = waitForHolders(reading, writable);
         if (wait.isPresent()) {
             if (basis == Basis.PREDICTION) {
                 return retry();
@@ -142,6 +144,14 @@ final class Attempt {
         return answer.granted() && !locking.isComplete(views.keySet())
                 ? lockAndRunAgain(views, reading)
                 : write(trackingRun(answer, locks), reading);
+    }
+
+    private Doubt doubt(Obstacles obstacles, List<LockStore> writable) {
+        if (stores.inWriteOrder().stream()
+                .anyMatch(store -> stores.grantNeeds(store, race.terms()) && !writable.contains(store))) {
+            return Doubt.NO_GRANTOR;
+        }
+        return obstacles.hasLapsed() && !ownRunActive.getAsBoolean() ? Doubt.LAPSED : Doubt.NONE;
     }
 
     /**
@@ -182,11 +192,7 @@ final class Attempt {
                         .reconnects()
                         .recoveryLeft(race.recovery().restoreTime(), readAt)
                         .isEmpty();
-        Reading reading = race.ledgers().merge(views, copies, race.terms(), claim.token(), complete);
-        if (stores.haveOptionalFallback()) {
-            race.memory().unreachableRuns().ifPresent(runs -> runs.observe(race, reading, readAt));
-        }
-        return reading;
+        return race.ledgers().merge(views, copies, race.terms(), claim.token(), complete);
     }
 
     private Answer trackingRun(Answer answer, LockObservation locks) {
@@ -217,7 +223,7 @@ final class Attempt {
      * The delay before the next read, if a lock that looks free may be in use. If there are several reasons to wait,
      * the shortest delay is returned, and the next attempt checks all of them again.
      */
-    private Optional<Duration> waitForHolders(Answer answer, Reading reading, List<LockStore> writable) {
+    private Optional<Duration> waitForHolders(Reading reading, List<LockStore> writable) {
         List<Duration> waits = new ArrayList<>();
         if (!renewsOwnLocks(reading) && !stores.mayGrant(writable, race.terms().ttl())) {
             waits.add(race.recovery().restartPollDelay());
@@ -229,14 +235,6 @@ final class Attempt {
                     .delay(race, reading.ledger().last(), writable, readAt)
                     .ifPresent(waits::add);
         }
-        race.memory().unreachableRuns().ifPresent(runs -> {
-            runs.waitForLease(race, readAt).ifPresent(waits::add);
-            LastRun last = reading.ledger().last();
-            if (answer.kind() == Kind.GIVEN_UP && AbandonedRun.isUnknown(answer.ledger(), last.fence())) {
-                runs.waitForResult(last.ownerToken(), race.terms().ttl(), readAt)
-                        .ifPresent(waits::add);
-            }
-        });
         return waits.stream().min(Comparator.naturalOrder());
     }
 
@@ -246,12 +244,15 @@ final class Attempt {
     }
 
     /**
-     * Applies the rule. If an external program holds the job's lock, the triggers are skipped and not stored, unless
+     * Applies the rule. Without the store that grants the lock, a run is only queued. If an external program holds the job's lock, the triggers are skipped and not stored, unless
      * the job waits for external locks.
      */
     private Answer decide(Reading reading, LockObservation locks) {
         if (race.terms().waitsForExternalLocks() || !reading.obstacles().heldExternally()) {
-            return race.rule().decide(reading.ledger(), triggers, locks, claim.token());
+            Answer answer = race.rule().decide(reading.ledger(), triggers, locks, claim.token());
+            return answer.granted() && locks.lacksGrantor()
+                    ? race.rule().decide(reading.ledger(), triggers, locks.blocked(), claim.token())
+                    : answer;
         }
         Answer poll = race.rule().decide(reading.ledger(), List.of(), locks, claim.token());
         return new Answer(
@@ -332,9 +333,10 @@ final class Attempt {
 
     private Future<Optional<RaceOutcome>> granted(Answer answer, Grant grant) {
         Duration now = race.clock().now();
-        boolean longEnough = stores.leaseEnd(grant.leaseEnds(), race.terms())
-                        .compareTo(now.plus(race.terms().stopTime()))
-                > 0;
+        Duration leaseEnd = stores.grantor()
+                .map(mysql -> grant.leaseEnds().getOrDefault(mysql, Duration.ZERO))
+                .orElseGet(() -> stores.leaseEnd(grant.leaseEnds(), race.terms()));
+        boolean longEnough = leaseEnd.compareTo(now.plus(race.terms().stopTime())) > 0;
         if (!stores.enough(grant.leaseEnds().keySet()) || !longEnough) {
             return unavailable();
         }

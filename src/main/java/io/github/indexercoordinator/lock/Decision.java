@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -109,9 +110,10 @@ public final class Decision {
 
     private static Answer decideTriggers(
             Ledger stored, List<TriggerRequest> triggers, LockObservation locks, Terms terms, String token) {
-        boolean running = locks.heldByLastRun() && unfinished(stored);
         long clock = locks.clockMicros();
-        Demand demand = demand(stored, triggers, running, locks, terms);
+        Ledger known = locks.lacksGrantor() ? stored : DeferredTriggers.accept(stored, clock);
+        boolean running = locks.heldByLastRun() && unfinished(known);
+        Demand demand = demand(known, triggers, running, locks, terms);
         Ledger ledger = demand.withDroppedSlots();
         long need = demand.neededFence();
         Ledger marked = running ? SkippedIds.mark(ledger, demand.ids(), clock) : ledger;
@@ -121,7 +123,10 @@ public final class Decision {
                 switch (kind) {
                     case SETTLED -> ledger;
                     case PAUSED -> demand.hasNewRequest() ? DroppedTrigger.record(ledger, clock) : ledger;
-                    case COVERED, WAITS -> withIds.requested(need, demand.requestToQueue());
+                    case COVERED, WAITS ->
+                        locks.lacksGrantor()
+                                ? deferring(acceptFollowUps(marked, triggers), demand, clock)
+                                : withIds.requested(need, demand.requestToQueue());
                     case GIVEN_UP -> ledger.givenUp(clock / 1000);
                     case GRANTED ->
                         Interruptions.count(
@@ -134,6 +139,25 @@ public final class Decision {
                 .map(want -> of(want, kind, ledger, running))
                 .toList();
         return new Answer(kind, next, mustBeStored, perTrigger);
+    }
+
+    /** Queues triggers without the store that grants the lock. Those with a new id become {@link DeferredTriggers}. */
+    private static Ledger deferring(Ledger ledger, Demand demand, long clock) {
+        Map<Boolean, List<Want>> isDeferred = demand.wants().stream()
+                .collect(Collectors.partitioningBy(want -> !want.isFollowUp()
+                        && want.fence() > Math.max(ledger.fence(), ledger.settledFence())
+                        && demand.ids().containsKey(want.key())
+                        && !ledger.triggerIds().containsKey(want.key())
+                        && PartialRuns.isWhole(ledger, want.request())));
+        List<Want> deferred = isDeferred.getOrDefault(true, List.of());
+        Map<String, Long> ids = new LinkedHashMap<>(demand.ids());
+        deferred.forEach(want -> ids.remove(want.key()));
+        Demand others = new Demand(demand.ledger(), demand.running(), isDeferred.getOrDefault(false, List.of()), ids);
+        Ledger next = TriggerIds.add(ledger, ids, clock).requested(others.neededFence(), others.requestToQueue());
+        for (Want want : deferred) {
+            next = DeferredTriggers.add(next, want.key(), want.fence(), want.request(), clock);
+        }
+        return next;
     }
 
     /**
@@ -200,6 +224,10 @@ public final class Decision {
     private record Want(long fence, Ledger.Request request, boolean isFollowUp, Optional<Instant> droppedAt) {
         static Want ofSlot(long fence, Ledger.Request request) {
             return new Want(fence, request, /* isFollowUp= */ false, Optional.empty());
+        }
+
+        String key() {
+            return TriggerRequest.key(request.triggerId());
         }
     }
 

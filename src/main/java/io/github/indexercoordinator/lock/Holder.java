@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param name the lock's name
  * @param ownerToken cut to 200 characters if an external program has set it
- * @param remainingTtl empty if the lock never expires
+ * @param remainingTtl empty if the lock never expires; negative if it has {@linkplain #hasLapsed lapsed}
  * @param store the store's name
  * @param run empty unless the holder is the last run in this lock's ledger
  * @param runningFor how long ago that run started
@@ -52,6 +52,16 @@ public record Holder(
     /** Whether the lock was revoked, and only blocks other owners until its run has stopped. */
     public boolean revoked() {
         return OwnerToken.revoked(ownerToken);
+    }
+
+    /** Whether the lock has expired in MySQL, and counts as held because its run may continue on Redis. */
+    public boolean hasLapsed() {
+        return remainingTtl.filter(Duration::isNegative).isPresent();
+    }
+
+    /** The time until the lock is free unless it is renewed; empty if waiting does not free it. */
+    public Optional<Duration> expiresIn() {
+        return remainingTtl.filter(left -> !left.isNegative());
     }
 
     /** Whether the holder's run has recorded its end, so that the lock is only waiting to expire. */

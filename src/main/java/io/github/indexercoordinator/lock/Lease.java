@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Renews and releases the locks that a {@link Race} has acquired. Each heartbeat writes the locks and the ledger to
- * every store, so a store that was down or lost its data gets them again.
+ * every store, so a store that was down or lost its data gets them again. Where MySQL grants the locks, the lease in
+ * Redis counts only while the run {@linkplain RedisReliance relies on it}.
  *
  * <p>The lease is lost when it is revoked, when too few stores have renewed it in time, or when another owner is known
  * to be alive or to have replaced it. A lock that an ended run has left in one store does not count as a live owner.
@@ -44,6 +45,7 @@ public final class Lease {
     private final BootClock clock;
     private final RandomGenerator random;
     private final Listener listener;
+    private final RedisReliance reliance;
     private final List<StoreLease> parts = new ArrayList<>();
     /** The merge of all ledgers that the stores have returned since the grant. */
     private Ledger mergedLedger;
@@ -145,6 +147,7 @@ public final class Lease {
         this.random = random;
         this.listener = listener;
         this.mergedLedger = memory.ledger();
+        reliance = new RedisReliance(stores, lockTerms, grant.reliesOnRedis());
         stopTime = lockTerms.stopTime();
         stores.inWriteOrder()
                 .forEach(store -> parts.add(new StoreLease(
@@ -171,16 +174,14 @@ public final class Lease {
 
     /** The stores that hold the locks now, by name. */
     public List<String> heldIn() {
-        Duration now = clock.now();
-        Map<LockStore, Duration> ends = leaseEnds();
-        ends.values().removeIf(end -> end.compareTo(now) <= 0);
-        return stores.names(ends.keySet());
+        return stores.names(
+                parts.stream().filter(this::holds).map(part -> part.store).toList());
     }
 
     private Map<LockStore, Duration> leaseEnds() {
         Map<LockStore, Duration> ends = new HashMap<>();
         for (StoreLease part : parts) {
-            if (part.end != null) {
+            if (part.end != null && reliance.counts(part.store)) {
                 ends.put(part.store, part.end);
             }
         }
@@ -190,10 +191,13 @@ public final class Lease {
     /** Starts the heartbeats. */
     public void start() {
         parts.forEach(part -> renewIn(part, part.end == null ? RETRY : untilHeartbeat(part.end)));
+        stores.keeper()
+                .filter(grant.leaseEnds()::containsKey)
+                .ifPresent(redis -> onRedisRenewed(memory.storeClockMicros(clock.now())));
         scheduleDeadline();
     }
 
-    /** Renews without waiting for the next heartbeat, because a store may have lost the locks. */
+    /** Renews without waiting for the next heartbeat, because a store has gone down or may have lost the locks. */
     public void renewNow() {
         parts.stream().filter(part -> !part.awaitingReply).forEach(part -> renewIn(part, Duration.ZERO));
     }
@@ -226,14 +230,15 @@ public final class Lease {
         Duration sent = clock.now();
         Copy base = baseForWrite(part);
         Ledger next = base.ledger().merge(mergedLedger);
-        Write write = Write.acquire(lockTerms.names(), base, next, tokenIn(part), lockTerms.ttl(), Optional.empty());
+        Write write = Write.acquire(lockTerms.names(), base, next, tokenIn(part), lockTerms.ttl(), Optional.empty())
+                .relyingOnRedis(reliance.statement());
         Runnable onReply = listener.renewing(part.store.name());
         send(part, write).onComplete(answer -> {
             onReply.run();
             part.awaitingReply = false;
             part.lastWriteFailed = answer.failed();
             if (!isStopped()) {
-                renewed(part, sent, base.after(write, next), answer);
+                renewed(part, sent, write, base.after(write, next), answer);
             }
         });
     }
@@ -266,19 +271,44 @@ public final class Lease {
                 parts.stream().map(each -> each.copy).toList());
     }
 
-    private void renewed(StoreLease part, Duration sent, Copy written, AsyncResult<View> answer) {
+    private void renewed(StoreLease part, Duration sent, Write write, Copy written, AsyncResult<View> answer) {
         if (answer.failed()) {
             part.otherOwners.reset();
             renewIn(part, RETRY);
+            if (reliance.isOutdated()) {
+                renewInMysqlNow();
+            }
         } else if (answer.result().applied()) {
             part.end = sent.plus(lockTerms.lease());
             recordCopy(part, written);
-            renewIn(part, untilHeartbeat(sent.plus(lockTerms.lease())));
+            boolean restates = isGrantor(part) && reliance.stored(write.reliesOnRedis());
+            renewIn(part, restates ? Duration.ZERO : untilHeartbeat(sent.plus(lockTerms.lease())));
+            if (!isGrantor(part)) {
+                onRedisRenewed(answer.result().clockMicros());
+            }
             scheduleDeadline();
             listener.renewed(validUntil());
         } else {
             refused(part, answer.result());
         }
+    }
+
+    private boolean isGrantor(StoreLease part) {
+        return stores.grantor().filter(part.store::equals).isPresent();
+    }
+
+    private void onRedisRenewed(long clockMicros) {
+        if (reliance.renewedInRedis()) {
+            remember(RedisReliance.markReturn(mergedLedger, clockMicros));
+            renewInMysqlNow();
+        }
+    }
+
+    /** Leaves a write that has failed to its own retry. */
+    private void renewInMysqlNow() {
+        parts.stream()
+                .filter(part -> isGrantor(part) && !part.awaitingReply && !part.lastWriteFailed)
+                .forEach(part -> renewIn(part, Duration.ZERO));
     }
 
     private void refused(StoreLease part, View reply) {

@@ -78,6 +78,18 @@ public record Ledger(
                 : Optional.empty();
     }
 
+    /** The lowest fencing token of a run that serves the trigger with this id; empty if the id is unknown. */
+    public Optional<Long> wantOf(String triggerId) {
+        String key = TriggerRequest.key(triggerId);
+        return Optional.ofNullable(triggerIds.get(key))
+                .or(() -> DeferredTriggers.in(this).wantOf(key));
+    }
+
+    /** The lowest fencing token of a run that serves every trigger, including the {@link DeferredTriggers}. */
+    public long fenceForAllTriggers() {
+        return DeferredTriggers.in(this).wants().values().stream().reduce(wantedFence, Math::max);
+    }
+
     /** A ledger of which only the last fencing token is known. */
     public static Ledger ofFence(long fence) {
         return new Ledger(new LastRun(fence, "", 0, RunInfo.NONE), 0, 0, Request.NONE, Pause.NONE, Map.of(), Map.of());

@@ -30,7 +30,6 @@ public final class LedgerMemory {
     private final Map<LockStore, Reply> replies = new HashMap<>();
     private final Reconnects reconnects = new Reconnects();
     private final StoreClockWatch storeClock = new StoreClockWatch();
-    private Optional<UnreachableRuns> unreachableRuns = Optional.empty();
     private Ledger ledger = Ledger.NONE;
 
     /**
@@ -54,18 +53,6 @@ public final class LedgerMemory {
 
     StoreClockWatch storeClock() {
         return storeClock;
-    }
-
-    /**
-     * Makes races wait for runs whose lock may be in an unreachable store. Call this only in a process that polls
-     * regularly, because no other process has enough information about those runs.
-     */
-    public void waitFor(UnreachableRuns runs) {
-        unreachableRuns = Optional.of(runs);
-    }
-
-    Optional<UnreachableRuns> unreachableRuns() {
-        return unreachableRuns;
     }
 
     /** Estimates the stores' clock at a time of the boot clock. */

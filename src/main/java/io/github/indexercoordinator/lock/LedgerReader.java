@@ -93,11 +93,6 @@ final class LedgerReader {
                 Set<String> alive = Stream.concat(owners.stream(), Stream.of(token))
                         .map(OwnerToken::runId)
                         .collect(Collectors.toSet());
-                // Only an optional fallback store lets a run start without knowing of an earlier one. A required store
-                // or a majority prevents that.
-                if (stores.haveOptionalFallback()) {
-                    merged = TrackedRun.abandonReplaced(merged, alive, clock / 1000);
-                }
                 merged = AbandonedRun.confirm(merged, alive);
             }
         }

@@ -16,6 +16,7 @@ import java.util.List;
  * @param undatedFence fencing tokens up to this one do not show when their run started; see {@link StoreClockWatch}
  * @param readAt when the read was sent, by the boot clock
  * @param missingStores the names of the stores that did not reply to the read, or to a later write
+ * @param doubt why the stores that responded cannot show whether the last run is alive
  */
 public record LockObservation(
         boolean jobTaken,
@@ -25,7 +26,22 @@ public record LockObservation(
         long earliestClockMicros,
         long undatedFence,
         Duration readAt,
-        List<String> missingStores) {
+        List<String> missingStores,
+        Doubt doubt) {
+    /** While there is a doubt, no run starts and none is abandoned. */
+    public enum Doubt {
+        NONE,
+        /** The store that grants the lock has not responded. */
+        NO_GRANTOR,
+        /** The job's lock has lapsed in MySQL, and no store shows a lease. Its run covers no new trigger. */
+        LAPSED
+    }
+
+    /** Whether the store that grants the lock has not responded, so that triggers can only be queued. */
+    public boolean lacksGrantor() {
+        return doubt == Doubt.NO_GRANTOR;
+    }
+
     /** A copy in which a group's lock is taken, so that triggers are queued instead of run. */
     public LockObservation blocked() {
         return new LockObservation(
@@ -36,11 +52,12 @@ public record LockObservation(
                 earliestClockMicros,
                 undatedFence,
                 readAt,
-                missingStores);
+                missingStores,
+                doubt);
     }
 
-    /** Whether the lock's holder may be the ledger's last run. */
+    /** Whether the lock has a lease, whose holder may be the ledger's last run. */
     boolean heldByLastRun() {
-        return jobTaken && !unrecordedHolder;
+        return jobTaken && !unrecordedHolder && doubt != Doubt.LAPSED;
     }
 }

@@ -99,7 +99,8 @@ final class LockRound {
         String token = race.claim().token();
         Ledger next = copy.ledger().withNewest(ACQUIRING, clock, token);
         return Write.acquire(
-                race.terms().names(), copy, next, token, race.terms().ttl(), Optional.empty());
+                        race.terms().names(), copy, next, token, race.terms().ttl(), Optional.empty())
+                .relyingOnRedis(RedisReliance.atGrant(race));
     }
 
     /**

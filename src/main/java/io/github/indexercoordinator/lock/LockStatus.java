@@ -113,7 +113,8 @@ public record LockStatus(
                 clockMicros,
                 /* undatedFence= */ 0,
                 Duration.ZERO,
-                List.copyOf(storeErrors.keySet()));
+                List.copyOf(storeErrors.keySet()),
+                LockObservation.Doubt.NONE);
     }
 
     /** The time until the pause ends; empty if the job is not paused. */
@@ -178,8 +179,9 @@ public record LockStatus(
 
     /** Whether the trigger with this id needs no further run. False if the ledger does not have the id. */
     public boolean isSettled(String triggerId) {
-        Long want = ledger.triggerIds().get(TriggerRequest.key(triggerId));
-        return want != null && want <= ledger.settledFence();
+        return ledger.wantOf(triggerId)
+                .filter(want -> want <= ledger.settledFence())
+                .isPresent();
     }
 
     /** Whether the trigger with this id was skipped during another trigger's run, whose outcome is not its own. */

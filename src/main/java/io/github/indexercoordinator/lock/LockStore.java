@@ -18,6 +18,10 @@ import java.util.Optional;
  * exclude external programs that use that function. This is a separate step, and the write is undone if the step fails.
  * A renewal that is refused for this reason keeps its locks, because its run has not stopped yet.
  *
+ * <p>Where MySQL {@linkplain LockStores#grantor grants the locks}, it does not free a lock that expires while its run
+ * {@linkplain Write#reliesOnRedis relies on Redis}. Such a lock has <em>lapsed</em>, and keeps its owner until
+ * {@link #clearLapse} or a release frees it.
+ *
  * <p>A failed future means that the store is down: <b>a failed write may have been applied, or may still be applied
  * later</b>. Methods may be called from any thread, and their futures complete on the caller's context.
  * {@code LockStoreContract} tests an implementation.
@@ -84,6 +88,21 @@ public interface LockStore {
         return Future.succeededFuture(timeSinceDataLoss());
     }
 
+    /** Whether the connection is lost, and an attempt to restore it has failed too. Sends no request. */
+    default boolean isConfirmedDown() {
+        return false;
+    }
+
+    /** Frees a lapsed lock, unless it has been taken or renewed since this lapse was read. */
+    default Future<Void> clearLapse(String name, Lapse seen) {
+        return Future.succeededFuture();
+    }
+
+    /** Lists the {@linkplain #namedSocketLocks named socket locks} that have lapsed. */
+    default Future<List<String>> lapsedSocketLocks() {
+        return Future.succeededFuture(List.of());
+    }
+
     /**
      * Lists the named socket locks that are held. A program takes such a lock through the local socket under a name of
      * its own choice, such as {@code app_lock:report}, so the configuration cannot list them. The result may include
@@ -129,6 +148,7 @@ public interface LockStore {
      * @param expectedLedger the exact text that was read; empty if there was no ledger
      * @param newLedger the text to store
      * @param event published if the write applies, and only once if the write is repeated
+     * @param reliesOnRedis whether the run may continue on Redis after these locks have expired in MySQL
      */
     record Write(
             List<String> names,
@@ -137,9 +157,26 @@ public interface LockStore {
             String ownerToken,
             String newOwner,
             Duration ttl,
-            Optional<LockEvent> event) {
+            Optional<LockEvent> event,
+            boolean reliesOnRedis) {
         public Write {
             names = List.copyOf(names);
+        }
+
+        /** A write whose locks simply expire. */
+        public Write(
+                List<String> names,
+                String expectedLedger,
+                String newLedger,
+                String ownerToken,
+                String newOwner,
+                Duration ttl,
+                Optional<LockEvent> event) {
+            this(names, expectedLedger, newLedger, ownerToken, newOwner, ttl, event, false);
+        }
+
+        public Write relyingOnRedis(boolean relies) {
+            return new Write(names, expectedLedger, newLedger, ownerToken, newOwner, ttl, event, relies);
         }
 
         /** Acquires or renews the locks. */
@@ -178,15 +215,33 @@ public interface LockStore {
      *
      * @param owner the owner token, cut to 200 characters; empty if the lock is free. If an external holder has no
      *     token, a description in parentheses.
-     * @param remainingTtl empty if the lock is free or never expires
+     * @param remainingTtl empty if the lock is free or never expires; negative if it has lapsed
      */
-    record Lock(String owner, Optional<Duration> remainingTtl) {
+    record Lock(String owner, Optional<Duration> remainingTtl, Optional<Lapse> lapse) {
         public static final Lock FREE = new Lock("", Optional.empty());
+
+        public Lock(String owner, Optional<Duration> remainingTtl) {
+            this(owner, remainingTtl, Optional.empty());
+        }
+
+        /** A lock that has lapsed, as it appears at this time of the store's clock. */
+        public static Lock lapsed(String owner, Lapse lapse, long clockMicros) {
+            Duration left = Duration.ofNanos(1000 * (lapse.expiredAtMicros() - clockMicros) - 1);
+            return new Lock(owner, Optional.of(left), Optional.of(lapse));
+        }
 
         boolean heldByOther(String token) {
             return !owner.isEmpty() && !owner.equals(token);
         }
     }
+
+    /**
+     * The expiry of a lock whose run may continue on Redis.
+     *
+     * @param expiredAtMicros by the store's clock. Every renewal changes it.
+     * @param ttl the TTL of that run; empty if the store does not know it
+     */
+    record Lapse(long expiredAtMicros, Optional<Duration> ttl) {}
 
     /**
      * An event that a store publishes atomically with the write that makes it true.

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The lock stores of a node, and the rule for how many must agree: every required store, and at least a quorum of all
- * stores. Immutable.
+ * stores. With Redis and MySQL, neither of them required, a grant also needs MySQL. Immutable.
  *
  * @param members in the order of the configuration. They are always written in the opposite order.
  * @param quorum one, or a majority for Redlock
@@ -83,9 +83,26 @@ public record LockStores(List<Member> members, int quorum) {
     }
 
     /**
-     * Whether there are exactly two stores, Redis and an optional MySQL, so that a run can start without MySQL knowing
-     * of it.
+     * MySQL, if it grants the locks and either store keeps them. That is the case with Redis and MySQL, unless one of
+     * them is required.
      */
+    public Optional<LockStore> grantor() {
+        return haveOptionalFallback() && !members.get(0).required()
+                ? Optional.of(members.get(1).store())
+                : Optional.empty();
+    }
+
+    /** Redis, if there is a {@link #grantor}. */
+    Optional<LockStore> keeper() {
+        return grantor().map(mysql -> members.get(0).store());
+    }
+
+    /** Whether no run with these terms starts without this store, although triggers can be stored without it. */
+    boolean grantNeeds(LockStore store, LockTerms terms) {
+        return terms.requires(store) || grantor().filter(store::equals).isPresent();
+    }
+
+    /** Whether there are exactly two stores, Redis and an optional MySQL. */
     public boolean haveOptionalFallback() {
         return quorum == 1 && members.size() == 2 && !members.get(1).required();
     }
@@ -122,9 +139,13 @@ public record LockStores(List<Member> members, int quorum) {
 
     /**
      * Whether these stores may grant a new lease. A store does not count for one TTL after it has lost its data. One
-     * required store that has kept its data is enough, because such a store holds every lease.
+     * required store that has kept its data is enough, because such a store holds every lease. Where there is a
+     * {@link #grantor}, only its data matters, because it shows every lock that has not been released.
      */
     boolean mayGrant(Collection<LockStore> stores, Duration ttl) {
+        if (grantor().isPresent()) {
+            return knowsAllLeases(grantor().get(), ttl);
+        }
         List<LockStore> reliable =
                 stores.stream().filter(store -> knowsAllLeases(store, ttl)).toList();
         return enough(reliable) || reliable.stream().anyMatch(this::required);
@@ -134,7 +155,7 @@ public record LockStores(List<Member> members, int quorum) {
     public Optional<Duration> restartWaitLeft(Duration ttl) {
         return members.stream()
                 .map(Member::store)
-                .filter(store -> !knowsAllLeases(store, ttl))
+                .filter(store -> !keeper().equals(Optional.of(store)) && !knowsAllLeases(store, ttl))
                 .map(store -> ttl.minus(store.timeSinceDataLoss()))
                 .min(Comparator.naturalOrder());
     }

@@ -26,7 +26,7 @@ record Obstacles(
         boolean groupTaken,
         boolean heldBack,
         Set<LockStore> storesWithOwnLocks) {
-    /** How soon a lock without an expiry is read again. */
+    /** How soon a lock is read again if it has lapsed or has no expiry. */
     private static final Duration POLL_INTERVAL_WITHOUT_TTL = Duration.ofSeconds(2);
 
     /**
@@ -74,6 +74,14 @@ record Obstacles(
                         .anyMatch(holder -> holder.name().equals(holders.get(0).name()) && holder.external());
     }
 
+    /** Whether the job's own lock has lapsed, and no store shows a lease for it. */
+    boolean hasLapsed() {
+        return jobTaken
+                && holders.stream()
+                        .filter(holder -> holder.name().equals(holders.get(0).name()))
+                        .allMatch(Holder::hasLapsed);
+    }
+
     /** Whether the job's own lock is taken, and neither a store's ledger nor the merged one records its holder. */
     boolean unrecorded(Ledger merged) {
         return jobTaken && Holder.noneIsRecorded(holders, merged);
@@ -82,7 +90,7 @@ record Obstacles(
     /** The time until all of these locks have expired, unless they are renewed. */
     Duration timeUntilExpiry() {
         return holders.stream()
-                .map(holder -> holder.remainingTtl().orElse(POLL_INTERVAL_WITHOUT_TTL))
+                .map(holder -> holder.expiresIn().orElse(POLL_INTERVAL_WITHOUT_TTL))
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
     }

@@ -153,7 +153,8 @@ public final class Race {
         Basis basis = number < MAX_REREADS ? Basis.READ : Basis.READ_AFTER_WAITING;
         Duration readAt = context.clock().now();
         Attempt attempt = new Attempt(context, basis, triggers.get(), ownRunActive, readAt);
-        return stores.read(terms.observed())
+        return new LapsedLocks(stores, terms.ttl(), context.clock())
+                .read(terms.observed())
                 .compose(views -> {
                     if (!views.isEmpty()) {
                         context.memory().startPredicting(readAt);

@@ -77,6 +77,10 @@ public final class Reservation {
         return job.groups().stream().map(group -> FLEET + "." + group).toList();
     }
 
+    static boolean isReservation(String name) {
+        return name.startsWith(FLEET);
+    }
+
     /** The owner token of this job's own reservations, which do not hold the job back. */
     static String ownerFor(String job) {
         return "waiting:" + TriggerRequest.key(job);

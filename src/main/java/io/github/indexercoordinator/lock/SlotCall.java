@@ -94,14 +94,16 @@ public record SlotCall(
         if (Decision.isRunning(ledger, token)) {
             return Decision.exec(ledger, locks, info, token);
         }
-        if (ledger.triggerIds().containsKey(TriggerRequest.key(slotId))) {
+        if (ledger.wantOf(slotId).isPresent()) {
             return refusal(Kind.COVERED, ledger, ledger); // A node has accepted a trigger for this slot.
         }
         Optional<LateSlot> late = storesUpFor.map(waited -> LateSlot.at(calledAt, locks));
         long want = want(ledger, locks, late);
-        Ledger withSlotId = canStart ? remember(ledger, want, locks.clockMicros()) : ledger;
+        // The store that grants the lock may already have this slot's id, with the earlier time that its run covers.
+        Ledger withSlotId = canStart && !locks.lacksGrantor() ? remember(ledger, want, locks.clockMicros()) : ledger;
         if (want / 1000 <= RunStats.of(ledger).startedAtMillis() || isOwnRunActive(ledger, locks)) {
-            return refusal(Kind.COVERED, ledger, withSlotId);
+            Instant called = LateSlot.at(calledAt, locks).at();
+            return refusal(Kind.COVERED, ledger, WaitingCalls.withdraw(withSlotId, called, locks.clockMicros()));
         }
         if (SlotRun.lostRunFence(ledger) >= want) {
             return refusal(Kind.COVERED, ledger, ledger);

@@ -4,16 +4,15 @@ import io.github.indexercoordinator.lock.LedgerField.Tagged;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A record of a run that must not be restarted ({@code onInterrupt: fail} or {@code exec --slot}), kept so that its
- * interruption can be reported after a split. A ledger keeps only its newest run, so when the stores' copies are
- * merged, the run of one side of the split can replace that of the other. Each side therefore has its own field, and
- * one more field is for runs that were granted in all stores.
+ * A record of a run that must not be restarted ({@code onInterrupt: fail} or {@code exec --slot}). If such a run is
+ * abandoned while a store is down, its result may be in that store. A ledger keeps only its newest run, so this record
+ * is what withdraws the report once a later run has started. Runs that were granted without a store have a field for
+ * that store, so that they do not replace the record of the abandoned run.
  *
  * @param closed whether the run needs no report, because it has completed, was cancelled or never started
  * @param reported whether the run has been recorded as an {@link AbandonedRun}
@@ -37,12 +36,7 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed, boo
         List<String> names =
                 stores.members().stream().map(LockStores.Member::name).toList();
         int side = missingStores.isEmpty() ? 0 : 1 + names.indexOf(missingStores.get(0)) % (FIELDS.size() - 1);
-        // The field is about to be overwritten, so its previous run is abandoned if it still has no result.
-        Ledger before = stores.haveOptionalFallback()
-                ? abandonIfReplaced(
-                        granted, FIELDS.get(side), Set.of(run.id()), run.info().startedAtMillis())
-                : granted;
-        return before.with(
+        return granted.with(
                 FIELDS.get(side),
                 run.fence(),
                 new TrackedRun(run.info().node(), run.id(), byExec, /* closed= */ false, /* reported= */ false));
@@ -102,31 +96,6 @@ record TrackedRun(String node, String runId, boolean byExec, boolean closed, boo
         return FIELDS.stream()
                 .flatMap(field -> ledger.get(field).stream())
                 .anyMatch(run -> run.value().closed && run.value().runId.equals(runId));
-    }
-
-    /**
-     * Abandons the tracked runs that have not ended and that a later run has replaced.
-     *
-     * @param alive the ids of the runs that hold a lock
-     */
-    static Ledger abandonReplaced(Ledger ledger, Set<String> alive, long atMillis) {
-        Ledger result = ledger;
-        for (LedgerField<TrackedRun> field : FIELDS) {
-            result = abandonIfReplaced(result, field, alive, atMillis);
-        }
-        return result;
-    }
-
-    private static Ledger abandonIfReplaced(
-            Ledger ledger, LedgerField<TrackedRun> field, Set<String> alive, long atMillis) {
-        return open(ledger, field)
-                .filter(run -> run.fence() < ledger.fence() && !run.value().reported)
-                .filter(run ->
-                        !AbandonedRun.covers(ledger, run.fence()) || AbandonedRun.isWithdrawnAfter(ledger, run.fence()))
-                .filter(run -> !alive.contains(run.value().runId) && !isClosed(ledger, run.value().runId))
-                .map(run -> markReported(
-                        AbandonedRun.recordReplaced(ledger, run.fence(), run.value(), atMillis), run.value().runId))
-                .orElse(ledger);
     }
 
     private static Optional<Tagged<TrackedRun>> open(Ledger ledger, LedgerField<TrackedRun> field) {

@@ -22,6 +22,9 @@ public record WaitingCalls(Instant since, Instant newest, Instant expiresAt) {
      */
     public static final Duration LIFETIME = Duration.ofMinutes(1);
 
+    /** How much the time of one call may vary, because each try derives it from the stores' clocks again. */
+    private static final Duration SAME_CALL = Duration.ofSeconds(2);
+
     private static final LedgerField<WaitingCalls> FIELD =
             new LedgerField<>("slotCalls", WaitingCalls::toJson, WaitingCalls::fromJson);
 
@@ -46,6 +49,19 @@ public record WaitingCalls(Instant since, Instant newest, Instant expiresAt) {
                 FIELD,
                 ChronoUnit.MICROS.between(Instant.EPOCH, storeTime),
                 new WaitingCalls(known.since, isNewest ? call : known.newest, now.plus(LIFETIME)));
+    }
+
+    /**
+     * Ends the record if a run has covered its newest call. That run may have started before the call, on a server that
+     * could not see the record.
+     */
+    static Ledger withdraw(Ledger ledger, Instant coveredCall, long clockMicros) {
+        return outstanding(ledger)
+                .filter(calls ->
+                        Duration.between(calls.newest, coveredCall).abs().compareTo(SAME_CALL) < 0)
+                .map(calls -> ledger.withNewest(
+                        FIELD, clockMicros, new WaitingCalls(Instant.EPOCH, Instant.EPOCH, Instant.EPOCH)))
+                .orElse(ledger);
     }
 
     private JsonObject toJson() {

@@ -32,7 +32,7 @@ final class WriteRound {
         WRITTEN,
         /**
          * The stores must be read again, because a ledger or a lock has changed since the read, or because a store that
-         * only this job requires did not reply.
+         * only a grant needs did not reply.
          */
         CONFLICT,
         /** A store that is needed did not reply. It may or may not have applied the write. */
@@ -46,6 +46,7 @@ final class WriteRound {
     private final Reading reading;
     private final Answer answer;
     private final List<LockStore> writable;
+    private final boolean reliesOnRedis;
 
     private final Map<LockStore, Copy> copies;
     private final Map<LockStore, Duration> leaseEnds = new HashMap<>();
@@ -66,6 +67,7 @@ final class WriteRound {
         this.reading = reading;
         this.answer = answer;
         this.writable = writable;
+        reliesOnRedis = RedisReliance.atGrant(race);
         copies = new HashMap<>(reading.copies());
         copies.forEach((store, copy) -> {
             if (containsAnswer(copy.ledger())) {
@@ -143,9 +145,8 @@ final class WriteRound {
         if (stores.required(store)) {
             return Result.UNAVAILABLE;
         }
-        // If the job requires this store, force another attempt, which finds it missing and queues the run in the other
-        // stores.
-        return answer.granted() && terms.requires(store) ? Result.CONFLICT : Result.WRITTEN;
+        // If a grant needs this store, force another attempt, which finds it missing and queues the run in the other.
+        return answer.granted() && stores.grantNeeds(store, terms) ? Result.CONFLICT : Result.WRITTEN;
     }
 
     private Write hold(LockStore store, List<LockStore> remaining) {
@@ -154,7 +155,8 @@ final class WriteRound {
         Optional<LockEvent> won = store.publishesEvents()
                 ? Optional.of(terms.events().lockWon(answer.ledger().last(), stores.names(holders)))
                 : Optional.empty();
-        return Write.acquire(terms.names(), copyIn(store), answer.ledger(), claim.token(), terms.ttl(), won);
+        return Write.acquire(terms.names(), copyIn(store), answer.ledger(), claim.token(), terms.ttl(), won)
+                .relyingOnRedis(reliesOnRedis);
     }
 
     private Write free(LockStore store) {
@@ -210,6 +212,7 @@ final class WriteRound {
                 reading.ledger().last(),
                 Map.copyOf(leaseEnds),
                 Map.copyOf(copies),
-                stores.allPublished(publishedIn));
+                stores.allPublished(publishedIn),
+                reliesOnRedis);
     }
 }

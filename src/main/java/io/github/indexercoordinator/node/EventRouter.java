@@ -152,8 +152,8 @@ final class EventRouter implements EventPublisher {
 
     @Override
     public void publish(CoordinatorEvent event, boolean publishedByStore) {
-        if (event instanceof CoordinatorEvent.StoreDown down) {
-            IndexerVerticle.storeDown(vertx.eventBus(), down.store());
+        if (event instanceof CoordinatorEvent.StoreDown) {
+            IndexerVerticle.storeDown(vertx.eventBus());
         }
         destinations.publish(event, publishedByStore);
     }

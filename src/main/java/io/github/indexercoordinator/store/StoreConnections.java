@@ -145,7 +145,10 @@ public final class StoreConnections {
                 settings.getLock(),
                 settings.lockName(),
                 settings.table());
-        return new MysqlLockStore(vertx, address, names, new SecureRandom(), health.listenerFor(MysqlLockStore.NAME));
+        boolean grants =
+                redis.lockStores().size() == 1 && !configuration.redis().required() && !settings.required();
+        return new MysqlLockStore(
+                vertx, address, names, grants, new SecureRandom(), health.listenerFor(MysqlLockStore.NAME));
     }
 
     private LockStores lockStores(BootClock clock) {

@@ -30,7 +30,7 @@ public final class StoreHealth {
     private final Map<String, Status> stores = new ConcurrentHashMap<>();
     private final Map<String, Promise<Void>> firstAttempts = new ConcurrentHashMap<>();
     private final Set<String> refusing = ConcurrentHashMap.newKeySet();
-    private final List<Runnable> recoveryActions = new CopyOnWriteArrayList<>();
+    private final List<Runnable> changeActions = new CopyOnWriteArrayList<>();
 
     /**
      * One store's state.
@@ -81,14 +81,14 @@ public final class StoreHealth {
         @Nullable Status before = stores.put(store, new Status(true, now(), Optional.empty(), Optional.empty()));
         first(store).tryComplete();
         if (before != null && !before.isUp()) {
-            recoveryActions.forEach(Runnable::run);
+            changeActions.forEach(Runnable::run);
             listener.up(store);
         }
     }
 
-    /** Runs an action, on any thread, each time a store that was down comes back. */
-    public void onRecovery(Runnable action) {
-        recoveryActions.add(action);
+    /** Runs an action, on any thread, each time a store goes down or comes back. */
+    public void onChange(Runnable action) {
+        changeActions.add(action);
     }
 
     private void markDown(String store, LinkFailure cause) {
@@ -113,6 +113,7 @@ public final class StoreHealth {
         first(store).tryFail(cause);
         // A linkage error is not an outage of the store, and the connection logs it itself.
         if ((before == null || before.isUp()) && !cause.isLinkageError()) {
+            changeActions.forEach(Runnable::run);
             listener.down(store, error);
         } else if (before != null
                 && RefusedLogin.isReportedIn(error)

@@ -155,7 +155,6 @@ final class MagentoConfigurationTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "mysql: { required: false }",
                 "mysql: { required: true }",
                 "mysql: { uri: '' }",
                 "mysql: { uri: 'mysql://other@db2/locks' }",
@@ -166,9 +165,9 @@ final class MagentoConfigurationTest {
     }
 
     @Test
-    void mysqlRequiredFromTheEnvironmentCountsAsExplicit() {
-        assertThat(requiringMysql(load().of(ROOT, Map.of("COORDINATOR_MYSQL_REQUIRED", "false"))))
-                .isEmpty();
+    void requiredFalseMeansTheSameAsUnset() {
+        assertThat(requiringMysql(load().of(ROOT + "mysql: { required: false }")))
+                .containsExactly("price");
     }
 
     @Test
@@ -181,7 +180,7 @@ final class MagentoConfigurationTest {
     void reloadCoversNewIndexersButChangingRequiredNeedsARestart() throws Exception {
         Configuration active = load().of(ROOT);
         found.put("stock", Optional.empty());
-        ReloadPlan plan = ReloadPlan.of(active, load().of(ROOT + "mysql: { required: false }"));
+        ReloadPlan plan = ReloadPlan.of(active, load().of(ROOT + "mysql: { required: true }"));
         assertThat(requiringMysql(plan.configuration())).containsExactly("price", "stock");
         assertThat(plan.restartRequired()).containsExactly("mysql.required");
         assertThat(ReloadPlan.of(plan.configuration(), load().of(ROOT)).restartRequired())

@@ -48,6 +48,7 @@ final class FallbackFleet {
 
     private final ScriptedLauncher launcher = new ScriptedLauncher();
     private final List<ScriptedLauncher.Command> commands = new ArrayList<>();
+    private final List<ScriptedLauncher.Command> exited = new ArrayList<>();
     private final List<JsonObject> events = new ArrayList<>();
     private final Random random = new Random(1);
     private final Configuration configuration;
@@ -58,7 +59,7 @@ final class FallbackFleet {
         configuration = new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "unused").load(file);
         launcher.onStart(command -> {
             commands.add(command);
-            command.stopped().onSuccess(stopped -> command.exit(143));
+            command.stopped().onSuccess(stopped -> exit(command, 143));
         });
     }
 
@@ -76,8 +77,18 @@ final class FallbackFleet {
     }
 
     void finish(int run) {
-        commands.get(run).exit(0);
+        exit(commands.get(run), 0);
         advanceSeconds(1);
+    }
+
+    private void exit(ScriptedLauncher.Command command, int code) {
+        exited.add(command);
+        command.exit(code);
+    }
+
+    /** The number of commands that have started and not exited. */
+    long running() {
+        return commands.stream().filter(command -> !exited.contains(command)).count();
     }
 
     List<String> published(String event, String field) {
@@ -140,6 +151,21 @@ final class FallbackFleet {
         }
 
         @Override
+        public Future<Duration> dataAge() {
+            return down ? Future.failedFuture("the link is cut") : store.dataAge();
+        }
+
+        @Override
+        public boolean isConfirmedDown() {
+            return down || store.isConfirmedDown();
+        }
+
+        @Override
+        public Future<Void> clearLapse(String name, Lapse seen) {
+            return down ? Future.failedFuture("the link is cut") : store.clearLapse(name, seen);
+        }
+
+        @Override
         public Future<Void> close() {
             return Future.succeededFuture();
         }
@@ -157,6 +183,12 @@ final class FallbackFleet {
                     .indexers()
                     .forEach((id, job) -> workers.put(id, new JobWorker(job, resources, time, Runnable::run)));
             workers.values().forEach(JobWorker::start);
+        }
+
+        /** Cuts the node off from both stores for good, which they cannot tell from a crash. */
+        void vanish() {
+            toRedis.down = true;
+            toMysql.down = true;
         }
 
         JobWorker worker(String job) {

@@ -59,7 +59,8 @@ final class DecisionTest {
 
     @Test
     void queuedTriggerUsesTheClockOfTheStoreThatIsFurthestBehind() {
-        LockObservation locks = new LockObservation(false, false, false, NOW, NOW - SECOND, 0, RECEIVED_AT, List.of());
+        LockObservation locks = new LockObservation(
+                false, false, false, NOW, NOW - SECOND, 0, RECEIVED_AT, List.of(), LockObservation.Doubt.NONE);
 
         Answer stored = Decision.decide(Ledger.NONE, List.of(trigger("t")), locks.blocked(), QUEUE, "mine");
 

@@ -77,6 +77,7 @@ final class EarlierLedgersTest {
                 clock,
                 /* undatedFence= */ 0,
                 Duration.ZERO,
-                List.of());
+                List.of(),
+                LockObservation.Doubt.NONE);
     }
 }

@@ -47,12 +47,6 @@ final class HiddenHolderTest {
         return new Contender("exec", time, stores, job -> job.exec = true);
     }
 
-    private Contender pollingNode() {
-        Contender node = new Contender("web3", time, anyOf(1, redis, mysql));
-        node.memory.waitFor(new UnreachableRuns());
-        return node;
-    }
-
     @Test
     void secondDataLossStartsANewRecoveryWait() {
         web2.lease(web2.granted());
@@ -270,58 +264,6 @@ final class HiddenHolderTest {
         assertThat(execProcess(both).race.resume().result()).isInstanceOf(Refused.class);
 
         assertThat(mysql.owner(JOB)).isEqualTo(grant.run().ownerToken());
-    }
-
-    @Test
-    void runInAnUnreachableStoreBlocksNewRunsForOneTtl() {
-        Contender node = pollingNode();
-        web2.granted();
-        mysql.unreachable = true;
-        assertThat(refusalOf(node.poll()).kind()).isEqualTo(Kind.COVERED);
-        mysql.unreachable = false;
-        redis.unreachable = true;
-
-        assertThat(node.trigger().result()).isInstanceOf(Recovering.class);
-        for (int second = 0; second < TTL.toSeconds(); second++) {
-            assertThat(node.poll().result()).isInstanceOf(Recovering.class);
-            time.advance(ofSeconds(1));
-        }
-
-        grantOf(node.poll());
-    }
-
-    @Test
-    void runIsNotAbandonedAtOnceIfItsResultMayBeInAnUnreachableStore() {
-        Contender node = pollingNode();
-        new Contender("web4", time, anyOf(1, redis, mysql), job -> job.atMostOnce = true).granted();
-        time.advance(TTL);
-        redis.unreachable = true;
-
-        assertThat(node.poll().result()).isInstanceOf(Recovering.class);
-        time.advance(TTL);
-
-        assertThat(refusalOf(node.poll()).kind()).isEqualTo(Kind.GIVEN_UP);
-    }
-
-    @Test
-    void runThatDiedInASplitIsReportedAfterBothStoresRecover() {
-        LockStores both = anyOf(1, redis, mysql);
-        mysql.unreachable = true;
-        new Contender("dead", time, both, job -> job.atMostOnce = true).granted();
-        mysql.unreachable = false;
-        redis.unreachable = true;
-        new Contender("web4", time, both).runOnce();
-        time.advance(TTL);
-        redis.unreachable = false;
-        Contender node = pollingNode();
-        node.memory.reconnects().connected("redis", time.now());
-
-        var unused = node.poll();
-        assertThat(AbandonedRun.newest(ledgerIn(mysql))).isEmpty();
-        time.advance(recoveryTime);
-        assertThat(node.poll().result()).isInstanceOf(Refused.class);
-
-        assertThat(AbandonedRun.newest(ledgerIn(mysql))).map(AbandonedRun::node).contains("dead");
     }
 
     /** Lets a node read another node's run, erases the data of both stores, and returns the reading node. */

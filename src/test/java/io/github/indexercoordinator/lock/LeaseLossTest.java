@@ -220,7 +220,8 @@ final class LeaseLossTest {
         lease.renewNow();
         time.advanceTo(start.plus(TTL));
 
-        assertThat(List.of(redis.owner(JOB), mysql.owner(JOB))).containsOnly("");
+        assertThat(redis.owner(JOB)).isEmpty();
+        assertThat(mysql.read(List.of(JOB)).result().locks().get(0).lapse()).isPresent();
     }
 
     @Test

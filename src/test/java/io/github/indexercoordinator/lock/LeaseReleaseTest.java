@@ -50,6 +50,11 @@ final class LeaseReleaseTest {
         return List.of(redis.owner(JOB), mysql.owner(JOB));
     }
 
+    private void assertExpired() {
+        assertThat(redis.owner(JOB)).isEmpty();
+        assertThat(mysql.read(List.of(JOB)).result().locks().get(0).lapse()).isPresent();
+    }
+
     private void setUnreachable(boolean silent) {
         redis.unreachable = silent;
         mysql.unreachable = silent;
@@ -154,20 +159,20 @@ final class LeaseReleaseTest {
     void storeThatStillHasTheLockReceivesTheReleaseDespiteALaterRun() {
         Grant grant = web1.granted();
         Lease lease = web1.lease(grant);
-        mysql.unreachable = true;
+        redis.unreachable = true;
         web1.complete(lease, grant);
         web1.runOnce();
 
         time.advance(ofSeconds(1));
-        mysql.unreachable = false;
+        redis.unreachable = false;
         time.advance(ofSeconds(1));
 
-        assertThat(mysql.owner(JOB)).isEmpty();
+        assertThat(redis.owner(JOB)).isEmpty();
     }
 
     @Test
     void releasesDoNotPileUpWhileAStoreIsDown() {
-        mysql.unreachable = true;
+        redis.unreachable = true;
 
         for (int run = 0; run < 10; run++) {
             web1.runOnce();
@@ -208,7 +213,7 @@ final class LeaseReleaseTest {
         web1.lease(grant).letExpire();
         time.advanceTo(start.plus(TTL));
 
-        assertThat(owners()).containsOnly("");
+        assertExpired();
         assertThat(mysql.releasedSessionLocks).containsExactly(grant.run().ownerToken());
     }
 
@@ -267,7 +272,7 @@ final class LeaseReleaseTest {
         lease.resume(ledger -> ledger);
         time.advance(ofSeconds(1));
 
-        assertThat(owners()).containsOnly("");
+        assertExpired();
     }
 
     /**

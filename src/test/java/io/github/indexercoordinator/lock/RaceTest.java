@@ -26,6 +26,7 @@ final class RaceTest {
     private final SilenceableStore redis = Contender.store("redis", time);
     private final SilenceableStore mysql = Contender.store("mysql", time);
     private final Contender web1 = new Contender("web1", time, anyOf(1, redis, mysql));
+    private final Contender redisOnly = new Contender("web1", time, anyOf(1, redis));
     private final Contender web2 = new Contender("web2", time, anyOf(1, redis, mysql));
 
     @Test
@@ -129,13 +130,12 @@ final class RaceTest {
     void publishedRunThatNeverStartedIsPublishedAsReleased() {
         redis.publishesEvents = true;
         redis.eventRepliesLost = true;
-        mysql.unreachable = true;
-        assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, redisOnly.trigger().result());
         assertEquals(List.of("lock-won"), redis.publishedEvents);
         redis.eventRepliesLost = false;
         time.advance(TTL); // web1's lock expires, and web2 acquires it first
         web2.granted();
-        Future<RaceOutcome> refused = web1.trigger();
+        Future<RaceOutcome> refused = redisOnly.trigger();
         time.advance(Duration.ofSeconds(1));
         assertInstanceOf(RaceOutcome.Refused.class, refused.result());
         assertEquals(List.of("lock-won", "lock-won", "released"), redis.publishedEvents);
@@ -146,14 +146,13 @@ final class RaceTest {
         JsonObject last = new JsonObject().put("outcome", "succeeded").put("endedAt", 5);
         JsonObject before =
                 new JsonObject().put("fence", 7).put("run", "web9:1:0").put("last", last);
-        mysql.unreachable = true;
         redis.publishesEvents = true;
         redis.setLedger("price", before);
         redis.eventRepliesLost = true;
-        assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, redisOnly.trigger().result());
         redis.eventRepliesLost = false;
         undoLastWrite();
-        var pollOutcome = web1.poll();
+        var pollOutcome = redisOnly.poll();
         time.advance(Duration.ofSeconds(1));
         assertInstanceOf(RaceOutcome.Refused.class, pollOutcome.result());
         JsonObject shown = new JsonObject(redis.ledger("price"));
@@ -172,13 +171,12 @@ final class RaceTest {
 
     @Test
     void delayedWriteOfARetractedGrantIsRefused() {
-        mysql.unreachable = true;
         redis.publishesEvents = true;
         redis.eventRepliesLost = true;
-        assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, redisOnly.trigger().result());
         redis.eventRepliesLost = false;
         LockStore.Write late = undoLastWrite();
-        Future<RaceOutcome> pollOutcome = web1.poll();
+        Future<RaceOutcome> pollOutcome = redisOnly.poll();
         time.advance(Duration.ofSeconds(1));
         assertInstanceOf(RaceOutcome.Refused.class, pollOutcome.result());
         assertFalse(redis.write(late).result().applied());
@@ -201,16 +199,15 @@ final class RaceTest {
 
     @Test
     void laterRunThatNeverStartedDoesNotEndTheLease() {
-        mysql.unreachable = true;
-        Grant grant = web1.granted();
-        Lease lease = web1.lease(grant);
+        Grant grant = redisOnly.granted();
+        Lease lease = redisOnly.lease(grant);
         JsonObject later = new JsonObject(redis.ledger("price"))
                 .put("fence", grant.run().fence() + 7)
                 .put("run", "web2:1:0123456789abcdef")
                 .put("tries", 0);
         redis.setLedger("price", later);
         time.advance(TTL);
-        assertEquals(List.of(), web1.losses);
+        assertEquals(List.of(), redisOnly.losses);
         assertEquals(List.of("redis"), lease.heldIn());
     }
 
@@ -285,14 +282,15 @@ final class RaceTest {
 
     @Test
     void newTriggerAfterALostReplyStartsItsRunUnderANewToken() {
-        mysql.unreachable = true;
         redis.publishesEvents = true;
         redis.eventRepliesLost = true;
-        assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, redisOnly.trigger().result());
         String published = redis.owner("price");
         redis.eventRepliesLost = false;
         time.advance(Duration.ofSeconds(1));
-        assertThat(web1.granted().run().ownerToken()).isNotEqualTo(published).isEqualTo(redis.owner("price"));
+        assertThat(redisOnly.granted().run().ownerToken())
+                .isNotEqualTo(published)
+                .isEqualTo(redis.owner("price"));
         assertThat(redis.publishedEvents).containsExactly("lock-won", "released", "lock-won");
     }
 
@@ -326,16 +324,15 @@ final class RaceTest {
 
     @Test
     void retractionKeepsTheCurrentHoldersRunInTheLedger() {
-        mysql.unreachable = true;
         redis.publishesEvents = true;
         redis.eventRepliesLost = true;
         time.advance(TTL);
-        assertInstanceOf(RaceOutcome.Unavailable.class, web1.trigger().result());
+        assertInstanceOf(RaceOutcome.Unavailable.class, redisOnly.trigger().result());
         redis.eventRepliesLost = false;
         redis.forget();
         String holder = "web2:1:0123456789abcdef";
         redis.running("price", holder, Duration.ofSeconds(1), TTL);
-        assertInstanceOf(RaceOutcome.Refused.class, web1.trigger().result());
+        assertInstanceOf(RaceOutcome.Refused.class, redisOnly.trigger().result());
         assertThat(Copy.of(redis.ledger("price")).ledger().last().ownerToken()).isEqualTo(holder);
     }
 }

@@ -21,7 +21,6 @@ import io.github.indexercoordinator.testing.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -137,16 +136,16 @@ final class SeveralStoresTest {
         assertThat(refusalOf(web2.trigger()).kind()).isEqualTo(Kind.WAITS);
         time.advance(TTL);
 
-        mysql.setLock(JOB, OTHER_NODE, TTL);
+        redis.setLock(JOB, OTHER_NODE, TTL);
 
         assertThat(refusalOf(web2.trigger()).kind()).isEqualTo(Kind.WAITS);
     }
 
     @Test
     void optionalStoreThatFailsInTheSecondRoundDoesNotCountForTheLease() {
-        failInSecondRound(mysql);
+        failInSecondRound(redis);
 
-        assertThat(grantOf(web1.trigger()).leaseEnds()).containsOnlyKeys(redis);
+        assertThat(grantOf(web1.trigger()).leaseEnds()).containsOnlyKeys(mysql);
     }
 
     @Test
@@ -175,12 +174,12 @@ final class SeveralStoresTest {
     }
 
     @Test
-    void storeThatTheJobRequiresMustConfirmTheGrant() {
-        Contender node =
-                new Contender("web3", time, anyOf(1, redis, mysql), job -> job.requiredStore = Optional.of("mysql"));
+    void mysqlMustConfirmTheGrant() {
         failInSecondRound(mysql);
 
-        assertThat(afterRetries(node.trigger()).result()).isInstanceOf(Unavailable.class);
+        assertThat(refusalOf(afterRetries(web1.trigger())).kind()).isEqualTo(Kind.WAITS);
+        assertThat(redis.owner(JOB)).isEmpty();
+        assertThat(ledgerIn(redis).hasPendingRun()).isTrue();
     }
 
     @Test

@@ -48,7 +48,6 @@ final class ProblemLogTest {
                     throw new AssertionError("no resolution is needed");
                 },
                 problem -> Optional.empty(),
-                Succession.NONE,
-                /* mayBeSplit= */ false));
+                Succession.NONE));
     }
 }

@@ -448,7 +448,7 @@ final class Node {
      * Drops the subscription now. Reconnect attempts start at {@code time} and repeat until the server is reachable.
      */
     void reconnectAt(Server server, long time) {
-        run(life, () -> indexers.values().forEach(worker -> worker.onStoreDown(server.name)));
+        run(life, () -> indexers.values().forEach(worker -> worker.onStoreDown()));
         subscribed.remove(server);
         int attempt = subscriptions.merge(server, 1, Integer::sum);
         after(time - world.now(), () -> subscribe(server, attempt));

@@ -38,6 +38,21 @@ record SeverableLink(LockStore store, BooleanSupplier isCut) implements LockStor
     }
 
     @Override
+    public Future<Duration> dataAge() {
+        return isCut.getAsBoolean() ? Future.failedFuture("the link is cut") : store.dataAge();
+    }
+
+    @Override
+    public boolean isConfirmedDown() {
+        return isCut.getAsBoolean() || store.isConfirmedDown();
+    }
+
+    @Override
+    public Future<Void> clearLapse(String name, Lapse seen) {
+        return isCut.getAsBoolean() ? Future.failedFuture("the link is cut") : store.clearLapse(name, seen);
+    }
+
+    @Override
     public boolean publishesEvents() {
         return store.publishesEvents();
     }

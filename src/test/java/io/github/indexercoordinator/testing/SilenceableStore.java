@@ -18,6 +18,7 @@ public final class SilenceableStore implements LockStore {
     private final String name;
     private final LongSupplier clock;
     private volatile MemoryLockStore store;
+    private volatile long flushedAt = -1;
 
     /** Whether every read and write fails, as if the store were unreachable. */
     public volatile boolean unreachable;
@@ -65,15 +66,34 @@ public final class SilenceableStore implements LockStore {
         return age;
     }
 
+    @Override
+    public Future<Duration> dataAge() {
+        if (unreachable) {
+            return Future.failedFuture("no answer");
+        }
+        Duration sinceFlush = flushedAt < 0 ? FOREVER : Duration.ofNanos(1000 * (clock.getAsLong() - flushedAt));
+        return Future.succeededFuture(age.compareTo(sinceFlush) < 0 ? age : sinceFlush);
+    }
+
+    @Override
+    public boolean isConfirmedDown() {
+        return unreachable;
+    }
+
+    @Override
+    public Future<Void> clearLapse(String lock, Lapse seen) {
+        return unreachable ? Future.failedFuture("no answer") : store.clearLapse(lock, seen);
+    }
+
     /**
-     * Creates an empty store.
+     * Creates an empty store. Locks can lapse in one that is named {@code mysql}.
      *
      * @param clock the store's time, in µs since 1970
      */
     public SilenceableStore(String name, LongSupplier clock) {
         this.name = name;
         this.clock = clock;
-        store = new MemoryLockStore(clock);
+        store = new MemoryLockStore(clock, name.equals("mysql"));
     }
 
     /** Stores a lock for this owner token, without recording a run in the ledger. */
@@ -113,7 +133,8 @@ public final class SilenceableStore implements LockStore {
 
     /** Erases all locks and ledgers. */
     public void forget() {
-        store = new MemoryLockStore(clock);
+        flushedAt = clock.getAsLong();
+        store = new MemoryLockStore(clock, name.equals("mysql"));
     }
 
     private void write(String lock, String ledger, String token, Duration left) {

@@ -84,8 +84,8 @@ final class FallbackPart implements Bench.Part {
                 Duration.ofSeconds(1),
                 Duration.ofMinutes(5),
                 "bench");
-        MysqlLockStore mysql =
-                new MysqlLockStore(vertx, address, MysqlNames.standard(DATABASE), new Random(1), LinkListener.NONE);
+        MysqlLockStore mysql = new MysqlLockStore(
+                vertx, address, MysqlNames.standard(DATABASE), /* grants= */ true, new Random(1), LinkListener.NONE);
         List<LockStores.Member> members =
                 new ArrayList<>(CyclesPart.stores(redis, redis).members());
         members.replaceAll(member -> new LockStores.Member(member.store(), false, member.commandTimeout()));

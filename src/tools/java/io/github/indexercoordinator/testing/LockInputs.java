@@ -24,7 +24,8 @@ public final class LockInputs {
                 clockMicros,
                 /* undatedFence= */ 0,
                 readAt,
-                List.of());
+                List.of(),
+                LockObservation.Doubt.NONE);
     }
 
     /** The terms of a job whose interrupted runs are repeated. */

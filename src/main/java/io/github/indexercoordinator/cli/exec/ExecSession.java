@@ -247,7 +247,7 @@ public final class ExecSession implements Exec.Workload {
         }
         Exec started = execs.apply(extended);
         exec = started;
-        servers.stores().health().onRecovery(() -> loop.hop(started::renewNow));
+        servers.stores().health().onChange(() -> loop.hop(started::renewNow));
         return started.run();
     }
 

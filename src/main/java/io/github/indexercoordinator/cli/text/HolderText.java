@@ -17,6 +17,10 @@ public final class HolderText {
         if (holder.revoked()) {
             return lock(holder) + " was revoked; it is free " + in(holder);
         }
+        if (holder.hasLapsed()) {
+            return lock(holder) + " is held by " + holder.displayName()
+                    + "; its lease has expired in MySQL, but its run may continue on Redis";
+        }
         return lock(holder) + " is held by " + holder.displayName() + "; "
                 + holder.remainingTtl()
                         .map(left -> "its lease expires in " + EventText.seconds(left) + " unless it is renewed")
@@ -52,6 +56,9 @@ public final class HolderText {
 
     /** Describes when the lease expires, as in {@code in 42 s}. */
     public static String in(Holder holder) {
+        if (holder.hasLapsed()) {
+            return "when Redis shows it as free, or after release --force --now";
+        }
         return holder.remainingTtl()
                 .map(left -> "in " + EventText.seconds(left))
                 .orElse("only after release --force --now");

@@ -10,7 +10,6 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.RunStats;
-import io.github.indexercoordinator.lock.TriggerRequest;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Optional;
@@ -50,8 +49,7 @@ record TriggerState(
         Ledger ledger = status.ledger();
         RunInfo info = ledger.last().info();
         long oldest = status.clockMicros() - remember.toMillis() * 1000;
-        Optional<Long> wanted = Optional.ofNullable(ledger.triggerIds().get(TriggerRequest.key(triggerId)))
-                .filter(fence -> fence > oldest);
+        Optional<Long> wanted = ledger.wantOf(triggerId).filter(fence -> fence > oldest);
         boolean retryPending = Retry.outstanding(ledger).isPresent();
         ObservedRun last = new ObservedRun(
                 ledger.fence(),

@@ -6,7 +6,6 @@ import io.github.indexercoordinator.lock.FollowUp;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.SlotCall;
-import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import java.time.Duration;
@@ -56,7 +55,7 @@ final class CatchUpRule {
                 .filter(slot -> !slot.isAfter(now.minus(GRACE)) && !slot.isBefore(now.minus(window)))
                 .filter(slot -> slot.isAfter(baseline(ledger, now).since()))
                 .filter(slot -> slot.toEpochMilli() * 1000 > ledger.pause().untilMicros())
-                .filter(slot -> !ledger.triggerIds().containsKey(TriggerRequest.key(idOf(slot))))
+                .filter(slot -> ledger.wantOf(idOf(slot)).isEmpty())
                 .filter(slot -> !SlotCall.hasTaken(ledger, idOf(slot)))
                 .filter(slot -> FollowUp.catchUpOf(slot).neededIn(ledger))
                 .map(slot -> Trigger.ofFollowUp(job.name(), idOf(slot), FollowUp.catchUpOf(slot)));

@@ -72,7 +72,7 @@ public final class LockJson {
                 .put("held", holder.isPresent())
                 .put("holder", holder.flatMap(Holder::node).orElse(null))
                 .put("holderOwner", holder.map(Holder::ownerToken).orElse(null))
-                .put("remainingMs", millis(holder.flatMap(Holder::remainingTtl)))
+                .put("remainingMs", millis(holder.flatMap(Holder::expiresIn)))
                 .put("intoRunMs", millis(holder.flatMap(Holder::runningFor)));
     }
 

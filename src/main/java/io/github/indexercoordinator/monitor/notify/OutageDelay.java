@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which lock store outages are notified: those that persist, recur or split the fleet. Every node tracks the
+ * Decides which lock store outages are notified: those that persist or recur. Every node tracks the
  * outages, because it can be elected to send notifications at any time. Not thread-safe.
  */
 final class OutageDelay {
@@ -29,22 +29,11 @@ final class OutageDelay {
     private static final int REPEATED_COUNT = 3;
     private static final Duration REPEATED_WITHIN = Duration.ofMinutes(10);
 
-    /**
-     * How long a split is ignored after a total outage. The nodes reconnect to the stores in different orders, which
-     * briefly looks like a split.
-     */
-    private static final Duration RECONNECT_TIME = Duration.ofSeconds(10);
-
     /** The current and the recent outages, the newest first. */
     private final List<Outage> outages = new ArrayList<>();
 
-    private Instant quorumLostAt = Instant.EPOCH;
-
     /** Returns the report, with outages marked as quiet (only displayed) if they should not be notified yet. */
     HealthReport apply(HealthReport report, Instant now) {
-        if (report.quorumLost()) {
-            quorumLostAt = now;
-        }
         outages.removeIf(outage -> outage.ended && now.isAfter(outage.seenAt.plus(REPEATED_WITHIN)));
         List<Problem> problems = new ArrayList<>();
         List<Outage> listed = new ArrayList<>();
@@ -62,7 +51,7 @@ final class OutageDelay {
                 problems.add(outage.release().withQuiet(false));
             }
         }
-        listed.forEach(outage -> problems.add(present(outage, now)));
+        listed.forEach(outage -> problems.add(present(outage)));
         return report.withProblems(problems);
     }
 
@@ -91,7 +80,7 @@ final class OutageDelay {
             outage.repeated = completesSeries(earlier, now);
             outage.confirmed = true;
         }
-        outage.update(problem, report.mayBeSplit(), now);
+        outage.update(problem, now);
         return outage;
     }
 
@@ -111,23 +100,11 @@ final class OutageDelay {
         return unsent + 1 >= REPEATED_COUNT;
     }
 
-    private Problem present(Outage outage, Instant now) {
-        if (isConfirmedSplit(outage, now)) {
-            return outage.release();
-        }
+    private Problem present(Outage outage) {
         if (!outage.deservesMessage() || waitsForOtherStore(outage)) {
             return outage.problem.withQuiet(true);
         }
         return outage.release();
-    }
-
-    private boolean isConfirmedSplit(Outage outage, Instant now) {
-        if (now.isBefore(quorumLostAt.plus(RECONNECT_TIME))) {
-            return false;
-        }
-        return outage.splitSince
-                .filter(since -> !now.isBefore(since.plus(Incident.BATCH_WINDOW)))
-                .isPresent();
     }
 
     /**
@@ -146,7 +123,6 @@ final class OutageDelay {
         final Instant start;
         Problem problem;
         Instant seenAt;
-        Optional<Instant> splitSince = Optional.empty();
         boolean confirmed;
         boolean repeated;
         boolean released;
@@ -158,14 +134,9 @@ final class OutageDelay {
             this.seenAt = start;
         }
 
-        void update(Problem current, boolean mayBeSplit, Instant now) {
+        void update(Problem current, Instant now) {
             problem = current;
             seenAt = now;
-            if (!mayBeSplit || current.quiet()) {
-                splitSince = Optional.empty();
-            } else if (splitSince.isEmpty()) {
-                splitSince = Optional.of(now);
-            }
         }
 
         boolean hasLasted(Duration length) {

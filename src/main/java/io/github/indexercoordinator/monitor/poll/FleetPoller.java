@@ -176,7 +176,8 @@ final class FleetPoller {
             return Future.failedFuture("no lock store responds");
         }
         FleetSnapshot own = snapshot(configuration, List.of(), SharedLocks.UNKNOWN);
-        self.setAvailable(own.canLock() && !(own.lacksMysql() && configuration.hasJobsThatRequireMysql()));
+        boolean needsMysql = own.mysqlGrants() || configuration.hasJobsThatRequireMysql();
+        self.setAvailable(own.canLock() && !(needsMysql && own.lacksMysql()));
         return Future.all(
                         sources.database().onSuccess(identity -> database = identity),
                         registry.find(configuration.node()).onSuccess(this::onOwnRecord),

@@ -3,7 +3,6 @@ package io.github.indexercoordinator.monitor.poll;
 import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.SlotCall;
-import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +28,7 @@ final class RefusedTriggers {
         boolean isAcceptedIn(Ledger ledger) {
             long oldest = arrivedAt.minus(remember).toEpochMilli() * 1000;
             return id.filter(known -> SlotCall.hasTaken(ledger, known)
-                            || ledger.triggerIds().getOrDefault(TriggerRequest.key(known), Long.MIN_VALUE) > oldest)
+                            || ledger.wantOf(known).orElse(Long.MIN_VALUE) > oldest)
                     .isPresent();
         }
     }

@@ -35,7 +35,7 @@ final class BlockedRule extends JobRule {
         if (endless.isPresent()) {
             Problem problem = problem(job, endless.get(), fleet.at());
             findings.report(problem.withQuiet(problem.quiet() && waiting.isEmpty()));
-        } else if (waiting.isPresent() && OverdueRule.applies(job, fleet)) {
+        } else if (waiting.isPresent() && (fleet.waitsForMysql(job.settings()) || OverdueRule.applies(job, fleet))) {
             findings.unknown(job.name());
         } else {
             waiting.ifPresent(since -> findings.report(waitsTooLong(job, since, fleet)));

@@ -24,7 +24,6 @@ import java.util.function.Function;
  * @param resolutions explains why an earlier problem {@linkplain #isResolved is resolved}
  * @param cancelledBy names the operator who ended an earlier problem by cancelling its run
  * @param succession the responsibilities that the evaluating node hands over to newer nodes
- * @param mayBeSplit whether some nodes may be using only Redis, and some only MySQL
  */
 public record HealthReport(
         Instant at,
@@ -36,8 +35,7 @@ public record HealthReport(
         List<Problem> occurrences,
         Function<Problem, Resolution> resolutions,
         Function<Problem, Optional<String>> cancelledBy,
-        Succession succession,
-        boolean mayBeSplit) {
+        Succession succession) {
     /** How long an event stays among the occurrences. Notifiers must remember a sent event for longer than this. */
     public static final Duration RECENT = Duration.ofMinutes(30);
 
@@ -77,8 +75,7 @@ public record HealthReport(
                 occurrences,
                 resolutions,
                 cancelledBy,
-                succession,
-                mayBeSplit);
+                succession);
     }
 
     /** Returns a copy with different resolutions, for a caller that knows more about why some problems have ended. */
@@ -93,7 +90,6 @@ public record HealthReport(
                 occurrences,
                 changed,
                 cancelledBy,
-                succession,
-                mayBeSplit);
+                succession);
     }
 }

@@ -39,6 +39,7 @@ public final class HealthRules {
             new RestoredRunRule(),
             new OverlapRule(),
             new ExecFailedRule(),
+            new LapsedLockRule(),
             new BlockedRule(),
             new InterruptedRule(),
             new FailingRule(),
@@ -122,8 +123,7 @@ public final class HealthRules {
                 withSilences(results.occurrences, fleet),
                 resolutions::of,
                 resolutions::cancelledBy,
-                succession,
-                StoreDownRule.mayBeSplit(fleet));
+                succession);
     }
 
     /** Marks the silenced problems, and sorts all of them, the most severe first. */

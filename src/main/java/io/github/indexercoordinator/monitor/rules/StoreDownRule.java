@@ -1,22 +1,21 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
-import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reports a lock store that is unreachable or refuses writes. The problem is critical if that keeps jobs from starting,
- * or lets them run twice. The <em>reader</em> is the node or CLI command that evaluates the rule.
+ * Reports a lock store that is unreachable or refuses writes. The problem is critical if triggers are refused, if
+ * Magento's jobs wait, or if other jobs have waited for an hour. The <em>reader</em> is the node or CLI command that evaluates the rule.
  */
 public final class StoreDownRule implements HealthRule {
 
@@ -26,12 +25,11 @@ public final class StoreDownRule implements HealthRule {
      */
     private static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
-    /** A node that reaches any store sends its heartbeat within this time, even if a request has to time out first. */
-    private static final Duration LATE_HEARTBEAT = Membership.HEARTBEAT.plusSeconds(6);
+    /** How long runs may wait for MySQL before that is critical. A backup can lock the tables for many minutes. */
+    private static final Duration LONGEST_WAIT = Duration.ofHours(1);
 
     private static final String DETAILS = ". For details: indexer-coordinator doctor";
     private static final String AVOID_RESTART = ". Restarting a node loses its waiting slots";
-    private static final String MAGENTO_WAITS = ", so Magento's jobs wait while other jobs run without it";
 
     @Override
     public ProblemKind kind() {
@@ -42,9 +40,7 @@ public final class StoreDownRule implements HealthRule {
     public void check(FleetSnapshot fleet, Findings findings) {
         for (StoreStatus store : fleet.stores()) {
             if (store.isUp()) {
-                splitSeenFromOutside(store, fleet)
-                        .or(() -> waitSeenFromOutside(store, fleet))
-                        .ifPresent(findings::report);
+                waitSeenFromOutside(store, fleet).ifPresent(findings::report);
             } else {
                 boolean quiet = fleet.observer().isPresent() && isUnconfirmed(store, fleet.at());
                 findings.report(outage(store, fleet).withQuiet(quiet));
@@ -54,22 +50,14 @@ public final class StoreDownRule implements HealthRule {
 
     private static Problem outage(StoreStatus store, FleetSnapshot fleet) {
         if (!fleet.canLock()) {
-            return problem(store, Problem.Severity.CRITICAL, unavailable(fleet) + ", which starts no job");
+            return problem(
+                    store, Problem.Severity.CRITICAL, unavailable(fleet) + ", which starts no job", AVOID_RESTART);
         }
-        List<Member> cutOff = new ArrayList<>();
-        if (canSplit(fleet)) {
-            cutOff.addAll(goneSinceOutage(store, fleet));
-            cutOff.addAll(withOnly(store, fleet));
-        }
-        boolean magentoWaits = stopsMagentoJobs(store, fleet);
-        if (!cutOff.isEmpty()) {
-            return split(store, unavailable(fleet) + (magentoWaits ? ", so Magento's jobs wait" : ""), cutOff);
-        }
-        if (magentoWaits) {
-            return problem(store, Problem.Severity.CRITICAL, unavailable(fleet) + MAGENTO_WAITS);
+        if (stopsJobs(store, fleet)) {
+            return jobsWait(store, unavailable(fleet), fleet);
         }
         return ofSomeNodes(store, fleet)
-                .orElseGet(() -> problem(store, Problem.Severity.WARNING, harmlessEffect(store, fleet)));
+                .orElseGet(() -> problem(store, Problem.Severity.WARNING, harmlessEffect(store, fleet), ""));
     }
 
     /** Names the reader, because it cannot distinguish an outage of the store from a fault in its own network. */
@@ -98,26 +86,44 @@ public final class StoreDownRule implements HealthRule {
     }
 
     private static String harmlessEffect(StoreStatus store, FleetSnapshot fleet) {
-        // Magento's jobs never run without MySQL. They are not waiting, so some node must still reach it.
-        return store.isMysql() && fleet.configuration().hasJobsThatRequireMysql()
+        // No job that needs MySQL is waiting, so some node must still reach it.
+        return store.isMysql() && (fleet.mysqlGrants() || fleet.configuration().hasJobsThatRequireMysql())
                 ? " is unreachable from " + reader(fleet)
                 : unavailable(fleet) + ", and jobs run without it";
     }
 
-    private static boolean stopsMagentoJobs(StoreStatus store, FleetSnapshot fleet) {
+    private static boolean stopsJobs(StoreStatus store, FleetSnapshot fleet) {
         return store.isMysql()
                 && fleet.configuration().indexers().values().stream().anyMatch(fleet::waitsForMysql);
     }
 
-    /** The problem if the reader reaches MySQL, but the nodes that may run Magento's jobs do not. */
+    private static Problem jobsWait(StoreStatus mysql, String state, FleetSnapshot fleet) {
+        Configuration configuration = fleet.configuration();
+        boolean magentoWaits = configuration.indexers().values().stream()
+                .anyMatch(job -> configuration.requiresMysqlLease(job.id()) && fleet.waitsForMysql(job));
+        // A command, or a node that started during the outage, learns when the outage began from the other nodes.
+        boolean isLong = Stream.concat(
+                        mysql.since().stream(),
+                        fleet.liveNodes().stream()
+                                .flatMap(node -> reported(node, mysql).flatMap(Problem::since).stream()))
+                .anyMatch(since -> fleet.at().isAfter(since.plus(LONGEST_WAIT)));
+        String effect = fleet.mysqlGrants()
+                ? ", so no run starts" + (magentoWaits ? " and Magento's jobs wait" : "") + " until it is back"
+                : ", so Magento's jobs wait while other jobs run without it";
+        return problem(
+                mysql,
+                magentoWaits || isLong ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
+                state + effect,
+                "");
+    }
+
+    /** The problem if the reader reaches MySQL, but the nodes that may run a job do not. */
     private static Optional<Problem> waitSeenFromOutside(StoreStatus store, FleetSnapshot fleet) {
-        return stopsMagentoJobs(store, fleet)
+        return stopsJobs(store, fleet)
                 ? fleet.liveNodes().stream()
                         .flatMap(node -> reported(node, store).stream()
-                                .map(own -> problem(
-                                        asReported(store, own),
-                                        Problem.Severity.CRITICAL,
-                                        " is unreachable from " + node.name() + MAGENTO_WAITS)))
+                                .map(own ->
+                                        jobsWait(asReported(store, own), " is unreachable from " + node.name(), fleet)))
                         .findFirst()
                 : Optional.empty();
     }
@@ -131,81 +137,9 @@ public final class StoreDownRule implements HealthRule {
                 Optional.of(reported.remedy().replace(DETAILS, "")));
     }
 
-    /** Detects a split when the reader reaches both stores, and so receives the heartbeats of both sides. */
-    private static Optional<Problem> splitSeenFromOutside(StoreStatus store, FleetSnapshot fleet) {
-        List<Member> cutOff = canSplit(fleet) ? withOnly(store, fleet) : List.of();
-        return fleet.liveNodes().stream()
-                .filter(node -> !cutOff.isEmpty())
-                .flatMap(node -> reported(node, store).stream()
-                        .map(own -> asReported(store, own))
-                        .map(seen -> split(seen, " is unreachable from " + node.name(), cutOff)))
-                .findFirst();
-    }
-
-    /**
-     * Whether the fleet can split. This requires Redis and MySQL as its two stores, both optional, so that each
-     * suffices for a lease. Redlock, which has at least three stores, does not qualify.
-     */
-    private static boolean canSplit(FleetSnapshot fleet) {
-        return fleet.stores().size() == 2
-                && fleet.stores().stream().noneMatch(StoreStatus::required)
-                && !fleet.stores().stream().allMatch(StoreStatus::isRedis);
-    }
-
-    /**
-     * The nodes that have been gone since the outage began. They may be alive and writing their heartbeats only to the
-     * unreachable store.
-     */
-    private static List<Member> goneSinceOutage(StoreStatus store, FleetSnapshot fleet) {
-        // A command, or a node that started during the outage, learns when the outage began from the other nodes.
-        Stream<Instant> reportedStarts =
-                fleet.liveNodes().stream().flatMap(node -> reported(node, store).flatMap(Problem::since).stream());
-        Instant start = Stream.concat(store.since().stream(), reportedStarts)
-                .min(Comparator.naturalOrder())
-                .orElse(fleet.at());
-        return fleet.nodes().stream()
-                .flatMap(nodes -> nodes.gone().stream())
-                .filter(node -> !node.seenAt().isBefore(start.minus(Membership.GONE_AFTER)))
-                .toList();
-    }
-
-    /** The live nodes that may be using only this store, because they report the other one as down. */
-    private static List<Member> withOnly(StoreStatus store, FleetSnapshot fleet) {
-        return fleet.liveNodes().stream()
-                .filter(node -> fleet.stores().stream()
-                        .anyMatch(other ->
-                                !other.equals(store) && reported(node, other).isPresent()))
-                .toList();
-    }
-
     /** The node's own confirmed problem with this store. */
     private static Optional<Problem> reported(Member node, StoreStatus store) {
         return node.report().flatMap(report -> report.outageOf(store.name())).filter(problem -> !problem.quiet());
-    }
-
-    private static Problem split(StoreStatus store, String state, List<Member> cutOff) {
-        String others = cutOff.size() > 1 ? " and " + (cutOff.size() - 1) + " more" : "";
-        String effect = "%s, and jobs can run twice because %s%s may be using only %s"
-                .formatted(state, cutOff.get(0).name(), others, store.name());
-        return problem(store, Problem.Severity.CRITICAL, effect);
-    }
-
-    /**
-     * Whether some nodes may be using only one store, and some only the other. Unless a node reaches both, the first
-     * sign is a late heartbeat, long before the problem becomes critical.
-     */
-    static boolean mayBeSplit(FleetSnapshot fleet) {
-        return canSplit(fleet) && fleet.canLock() && fleet.stores().stream().anyMatch(store -> maySplit(store, fleet));
-    }
-
-    private static boolean maySplit(StoreStatus store, FleetSnapshot fleet) {
-        if (store.isUp()) {
-            return splitSeenFromOutside(store, fleet).isPresent();
-        }
-        return !withOnly(store, fleet).isEmpty()
-                || !goneSinceOutage(store, fleet).isEmpty()
-                || fleet.liveNodes().stream()
-                        .anyMatch(node -> node.seenAt().plus(LATE_HEARTBEAT).isBefore(fleet.at()));
     }
 
     /**
@@ -221,9 +155,10 @@ public final class StoreDownRule implements HealthRule {
         for (StoreStatus store : stores) {
             if (!store.isUp()) {
                 String effect = othersCanRun && allowsHeadStart(store, stores)
-                        ? ", which leaves its runs to the nodes that reach both stores for up to 30 s"
+                        ? ", which leaves its runs to the nodes that reach both stores"
+                                + (store.isMysql() ? "" : " for up to 30 s")
                         : "";
-                problems.add(problem(store, Problem.Severity.WARNING, " is unreachable from " + node + effect)
+                problems.add(problem(store, Problem.Severity.WARNING, " is unreachable from " + node + effect, "")
                         .withQuiet(isUnconfirmed(store, now)));
             }
         }
@@ -254,8 +189,7 @@ public final class StoreDownRule implements HealthRule {
      * The summary starts with the store's name, because scripts match {@code [store-down] STORE} in
      * {@code status --check}.
      */
-    private static Problem problem(StoreStatus store, Problem.Severity severity, String effect) {
-        String warning = severity == Problem.Severity.CRITICAL ? AVOID_RESTART : "";
+    private static Problem problem(StoreStatus store, Problem.Severity severity, String effect, String warning) {
         Problem problem = new Problem(
                 ProblemKind.STORE_DOWN,
                 severity,

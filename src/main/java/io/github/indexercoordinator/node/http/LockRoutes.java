@@ -60,7 +60,7 @@ public record LockRoutes(KnownJobs indexers, LockOperations locks, Revoker revok
                 .put("revoked", false)
                 .put("by", status.revokedBy().orElse(null))
                 .put("holder", null)
-                .put("remainingMs", millis(status.holder().flatMap(Holder::remainingTtl)))
+                .put("remainingMs", millis(status.holder().flatMap(Holder::expiresIn)))
                 .put("free", status.holder().isEmpty());
     }
 

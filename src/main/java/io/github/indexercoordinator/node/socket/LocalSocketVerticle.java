@@ -12,6 +12,7 @@ import io.github.indexercoordinator.indexer.IndexerVerticle;
 import io.github.indexercoordinator.indexer.LockTarget;
 import io.github.indexercoordinator.indexer.RunPings;
 import io.github.indexercoordinator.indexer.WorkHost;
+import io.github.indexercoordinator.lock.LapsedLocks;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.monitor.fleet.LockJson;
@@ -166,8 +167,15 @@ public final class LocalSocketVerticle extends VerticleBase {
         abandonStatements = locks::abandonStatements;
         OrphanedLocks orphans = new OrphanedLocks(vertx, clock, lifelines);
         orphans.resumeAll(files, locks);
-        stores.health().onRecovery(() -> host.context().execute(locks::renewAll));
-        RepeatingTimer.of(host.timers(), "the removal of expired locks", () -> SWEEP_INTERVAL, stores::sweep)
+        stores.health().onChange(() -> host.context().execute(locks::renewAll));
+        RepeatingTimer.of(host.timers(), "the removal of expired locks", () -> SWEEP_INTERVAL, () -> {
+                    var unused = new LapsedLocks(
+                                    stores.locks(),
+                                    configuration.current().lock().ttl(),
+                                    clock)
+                            .clearSocketLocks();
+                    stores.sweep();
+                })
                 .start();
         // A private directory keeps clients out until the socket's permissions are set.
         Path draft = Files.createTempDirectory(folder, "door");

@@ -353,7 +353,7 @@ final class SocketClient {
     private static String describe(Holder holder) {
         String who = holder.node().orElseGet(() -> PrintableText.excerpt(holder.ownerToken()));
         return holder.name() + " is held by " + who
-                + holder.remainingTtl()
+                + holder.expiresIn()
                         .map(left -> " for %d s".formatted(left.toSeconds() + 1))
                         .orElse("");
     }

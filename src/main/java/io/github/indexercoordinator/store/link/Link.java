@@ -64,6 +64,7 @@ final class Link<S extends Link.Session> {
     private boolean down;
     private boolean closed;
     private volatile boolean up;
+    private volatile boolean confirmedDown;
 
     /** Whether an operation has failed and no thorough health check has passed since. */
     private boolean suspect;
@@ -167,6 +168,10 @@ final class Link<S extends Link.Session> {
 
     boolean isUp() {
         return up;
+    }
+
+    boolean isConfirmedDown() {
+        return confirmedDown;
     }
 
     /** The server's IP address in the latest session, even if that session is lost. Empty for a Unix socket. */
@@ -303,6 +308,7 @@ final class Link<S extends Link.Session> {
         latestSession = opened;
         connectedAtNanos = System.nanoTime();
         up = true;
+        confirmedDown = false;
         if (down) {
             LOG.info("connected to {} as {}", opened.title(), server.name());
         } else {
@@ -341,6 +347,7 @@ final class Link<S extends Link.Session> {
         if (closed) {
             return;
         }
+        confirmedDown = true;
         // Schedule the retry first, so that a listener that throws cannot prevent it.
         retry();
         fail(cause.beforeSending());

@@ -134,6 +134,11 @@ public final class RedisLink {
         return link.isUp();
     }
 
+    /** Whether an attempt to connect has failed since the connection was last open. */
+    public boolean isConfirmedDown() {
+        return link.isConfirmedDown();
+    }
+
     /** Sends a command. The future's result is null where Redis answers nil. */
     public Future<@Nullable Response> send(Request request) {
         return link.use(session -> session.send(request));

@@ -21,16 +21,24 @@ public final class MemoryLockStore implements LockStore {
     public static final String NAME = "memory";
 
     private final LongSupplier clock;
+    private final boolean grants;
     private final Map<String, Held> locks = new HashMap<>();
     private final Map<String, String> ledgers = new HashMap<>();
     /** Released named socket locks, oldest first, with the time at which each one's ledger may be deleted. */
     private final Map<String, Long> ledgerExpiries = new LinkedHashMap<>();
 
-    private record Held(String owner, long end) {}
+    /** @param lapse what becomes of the lock at its end; empty if it is free then */
+    private record Held(String owner, long end, Optional<Lapse> lapse) {}
 
     /** @param clock the time in microseconds since 1970 */
     public MemoryLockStore(LongSupplier clock) {
+        this(clock, false);
+    }
+
+    /** @param grants whether it takes the part of a MySQL that grants the locks, in which they can lapse */
+    public MemoryLockStore(LongSupplier clock, boolean grants) {
         this.clock = clock;
+        this.grants = grants;
     }
 
     @Override
@@ -62,10 +70,21 @@ public final class MemoryLockStore implements LockStore {
                 locks.keySet().stream().filter(LockKeys::isChosen).toList());
     }
 
+    @Override
+    public synchronized Future<Void> clearLapse(String name, Lapse seen) {
+        if (lock(name).lapse().equals(Optional.of(seen))) {
+            locks.remove(name);
+        }
+        return Future.succeededFuture();
+    }
+
     private void change(String name, Write write) {
         if (write.acquires()) {
             long end = clock.getAsLong() + write.ttl().toNanos() / 1000;
-            locks.put(name, new Held(write.ownerToken(), end));
+            Optional<Lapse> lapse = grants && write.reliesOnRedis()
+                    ? Optional.of(new Lapse(end, Optional.of(write.ttl())))
+                    : Optional.empty();
+            locks.put(name, new Held(write.ownerToken(), end, lapse));
         } else if (owns(name, write.ownerToken())) {
             if (write.newOwner().isEmpty()) {
                 locks.remove(name);
@@ -74,7 +93,7 @@ public final class MemoryLockStore implements LockStore {
                     ledgerExpiries.put(name, clock.getAsLong() + SOCKET_LOCK_LEDGER_RETENTION.toNanos() / 1000);
                 }
             } else {
-                locks.computeIfPresent(name, (same, held) -> new Held(write.newOwner(), held.end()));
+                locks.computeIfPresent(name, (same, held) -> new Held(write.newOwner(), held.end(), held.lapse()));
             }
         }
     }
@@ -116,6 +135,9 @@ public final class MemoryLockStore implements LockStore {
     private Lock lock(String name) {
         Held held = locks.get(name);
         long left = held == null ? 0 : held.end() - clock.getAsLong();
+        if (held != null && left <= 0 && held.lapse().isPresent()) {
+            return Lock.lapsed(held.owner(), held.lapse().get(), held.end() - left);
+        }
         return held == null || left <= 0
                 ? Lock.FREE
                 : new Lock(held.owner(), Optional.of(Duration.ofNanos(left * 1000)));

@@ -189,6 +189,21 @@ public final class MigratingStore implements LockStore {
     }
 
     @Override
+    public boolean isConfirmedDown() {
+        return store.isConfirmedDown();
+    }
+
+    @Override
+    public Future<Void> clearLapse(String name, Lapse seen) {
+        return store.clearLapse(name, seen);
+    }
+
+    @Override
+    public Future<List<String>> lapsedSocketLocks() {
+        return store.lapsedSocketLocks();
+    }
+
+    @Override
     public Future<Void> deleteExpiredSocketLocks() {
         return store.deleteExpiredSocketLocks();
     }

@@ -79,7 +79,14 @@ public final class DatabaseTaggingStore implements LockStore {
     private Future<View> writeOver(String stored, Write write) {
         String next = write.newLedger().equals(write.expectedLedger()) ? stored : tagged(write.newLedger());
         return store.write(new Write(
-                write.names(), stored, next, write.ownerToken(), write.newOwner(), write.ttl(), write.event()));
+                write.names(),
+                stored,
+                next,
+                write.ownerToken(),
+                write.newOwner(),
+                write.ttl(),
+                write.event(),
+                write.reliesOnRedis()));
     }
 
     private View shown(View stored) {
@@ -123,6 +130,21 @@ public final class DatabaseTaggingStore implements LockStore {
     @Override
     public Future<List<String>> namedSocketLocks() {
         return store.namedSocketLocks();
+    }
+
+    @Override
+    public boolean isConfirmedDown() {
+        return store.isConfirmedDown();
+    }
+
+    @Override
+    public Future<Void> clearLapse(String name, Lapse seen) {
+        return store.clearLapse(name, seen);
+    }
+
+    @Override
+    public Future<List<String>> lapsedSocketLocks() {
+        return store.lapsedSocketLocks();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.store.mysql;
 
+import io.github.indexercoordinator.lock.LockStore.Lapse;
 import io.github.indexercoordinator.lock.LockStore.Lock;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.store.mysql.KnownLedgers.Known;
@@ -93,7 +94,14 @@ final class LockRows {
         if (row == null || text(row, "owner").isEmpty()) {
             return Lock.FREE;
         }
-        return new Lock(text(row, "owner"), Optional.of(Duration.ofNanos(1000 * row.getLong("left_us"))));
+        long expiresAt = row.getLong("expires_at");
+        if (expiresAt <= clock) {
+            Optional<Duration> ttl = Optional.of(row.getLong("run_ttl"))
+                    .filter(seconds -> seconds > 0)
+                    .map(Duration::ofSeconds);
+            return Lock.lapsed(text(row, "owner"), new Lapse(expiresAt, ttl), clock);
+        }
+        return new Lock(text(row, "owner"), Optional.of(Duration.ofNanos(1000 * (expiresAt - clock))));
     }
 
     /** Reads a binary column as text. Some servers return such columns as bytes and others as strings. */

@@ -62,12 +62,21 @@ public final class MysqlLockStore implements LockStore {
     /** The server's clock minus this JVM's monotonic clock at the last read, in microseconds. */
     private volatile long clockOffset = System.currentTimeMillis() * 1000 - monotonicMicros();
 
-    /** @param listener is notified when the store goes down or comes up */
+    /**
+     * @param grants whether this store {@linkplain io.github.indexercoordinator.lock.LockStores#grantor grants} locks
+     *     that Redis also keeps
+     * @param listener is notified when the store goes down or comes up
+     */
     public MysqlLockStore(
-            Vertx vertx, MysqlAddress address, MysqlNames names, RandomGenerator random, LinkListener listener) {
+            Vertx vertx,
+            MysqlAddress address,
+            MysqlNames names,
+            boolean grants,
+            RandomGenerator random,
+            LinkListener listener) {
         this.vertx = vertx;
         this.names = names;
-        statements = new Statements(names.table());
+        statements = new Statements(names.table(), grants);
         getLocks = new GetLocks(names, address.idleSeconds());
         SessionInitializer initializer = new SessionInitializer(names, statements);
         probe = new WriteProbe(names, statements, this::apply);
@@ -354,7 +363,21 @@ public final class MysqlLockStore implements LockStore {
 
     @Override
     public Future<List<String>> namedSocketLocks() {
-        return reads.run(List.of(statements.heldNamedLocks(names.row(LockKeys.chosen("")))))
+        return socketLocks(statements.heldNamedLocks(names.row(LockKeys.chosen(""))));
+    }
+
+    @Override
+    public Future<List<String>> lapsedSocketLocks() {
+        return socketLocks(statements.lapsedNamedLocks(names.row(LockKeys.chosen(""))));
+    }
+
+    @Override
+    public Future<Void> clearLapse(String name, Lapse seen) {
+        return writes.change(statements.clear(names.row(name), seen)).mapEmpty();
+    }
+
+    private Future<List<String>> socketLocks(MysqlSession.Statement query) {
+        return reads.run(List.of(query))
                 .map(answer -> answer.get(0).stream()
                         .map(row -> LockRows.text(row, "name"))
                         .map(names.keys()::chosenOf)

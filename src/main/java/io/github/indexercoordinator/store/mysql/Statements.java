@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.store.mysql;
 
 import io.github.indexercoordinator.config.host.JarText;
+import io.github.indexercoordinator.lock.LockStore.Lapse;
 import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.store.link.MysqlSession.Statement;
 import io.vertx.core.buffer.Buffer;
@@ -29,6 +30,7 @@ final class Statements {
 
     private final String name;
     private final String table;
+    private final String expired;
     private final String read;
     private final String take;
     private final String takeOne;
@@ -37,8 +39,12 @@ final class Statements {
     private final String identity;
     private final String sweep;
     private final String heldNamedLocks;
+    private final String lapsedNamedLocks;
+    private final String clear;
 
-    Statements(String table) {
+    /** @param grants whether a lock whose run relies on Redis lapses, instead of becoming free when it expires */
+    Statements(String table, boolean grants) {
+        expired = grants ? "(expires_at <= {now} AND {run_ttl} = 0)" : "(expires_at <= {now})";
         name = table;
         this.table = "`" + table + "`";
         read = file("look.sql");
@@ -49,6 +55,8 @@ final class Statements {
         identity = file("identity.sql");
         sweep = file("sweep.sql");
         heldNamedLocks = file("chosen.sql");
+        lapsedNamedLocks = file("lapsed.sql");
+        clear = file("clear.sql");
     }
 
     private String file(String name) {
@@ -56,6 +64,10 @@ final class Statements {
                 .replaceAll("")
                 .replace("`indexer_lock`", table)
                 .replace("{table}", table)
+                .replace("{expired}", expired)
+                .replace("{run_ttl}", RowStamp.RUN_TTL)
+                .replace("{stamp}", RowStamp.NEW)
+                .replace("{next_write}", RowStamp.NEXT_WRITE)
                 .replace("{now}", NOW)
                 .strip();
     }
@@ -135,6 +147,15 @@ final class Statements {
         return new Statement(heldNamedLocks, Tuple.of(prefix, prefix + '\u007f'));
     }
 
+    /** @param prefix the prefix of the row names of named socket locks */
+    Statement lapsedNamedLocks(String prefix) {
+        return new Statement(lapsedNamedLocks, Tuple.of(prefix, prefix + '\u007f'));
+    }
+
+    Statement clear(String row, Lapse seen) {
+        return new Statement(clear, Tuple.of(row, seen.expiredAtMicros()));
+    }
+
     Statement write(Write write, List<String> rows) {
         return write.acquires() ? take(write, rows) : free(write, rows);
     }
@@ -146,15 +167,10 @@ final class Statements {
     private Statement take(Write write, List<String> rows) {
         long micros = write.ttl().toNanos() / 1000;
         if (rows.size() == 1) {
-            return new Statement(
-                    takeOne,
-                    Tuple.of(
-                            write.newLedger(),
-                            write.ownerToken(),
-                            micros,
-                            rows.get(0),
-                            write.expectedLedger(),
-                            write.ownerToken()));
+            List<Object> values = new ArrayList<>(List.of(write.newLedger(), write.ownerToken(), micros));
+            values.addAll(RowStamp.values(write));
+            values.addAll(List.of(rows.get(0), write.expectedLedger(), write.ownerToken()));
+            return new Statement(takeOne, Tuple.wrap(values));
         }
         List<Object> values = new ArrayList<>(rows);
         values.addAll(List.of(
@@ -166,6 +182,7 @@ final class Statements {
                 write.newLedger(),
                 write.ownerToken(),
                 micros));
+        values.addAll(RowStamp.values(write));
         values.addAll(rows);
         return new Statement(withNamePlaceholders(take, rows), Tuple.wrap(values));
     }

@@ -81,6 +81,11 @@ public final class RedisLockStore implements LockStore {
     }
 
     @Override
+    public boolean isConfirmedDown() {
+        return writes.isConfirmedDown();
+    }
+
+    @Override
     public String name() {
         return name;
     }

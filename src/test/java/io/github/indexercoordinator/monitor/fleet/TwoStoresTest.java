@@ -7,6 +7,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.monitor.fleet.members.Succession;
 import io.github.indexercoordinator.monitor.notify.RecordingNotifier;
@@ -29,7 +30,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the heartbeats, health rules and notifiers of nodes whose connections to Redis and MySQL can fail. */
@@ -107,52 +107,46 @@ final class TwoStoresTest {
     }
 
     @Test
-    void splitIsNotifiedAsAWarningAndThenAsCritical() {
+    void mysqlOutageIsAWarningAndTurnsCriticalAfterAnHour() {
         pass(30);
-        web1.lose(web1.toMysql);
-        web2.lose(web2.toRedis);
-        pass(90);
+        running.forEach(node -> node.lose(node.toMysql));
+        pass(3590);
+        assertThat(opened).singleElement().returns(Problem.Severity.WARNING, Problem::severity);
+
+        pass(60);
 
         assertThat(outages("mysql"))
                 .extracting(Problem::severity)
                 .containsExactly(Problem.Severity.WARNING, Problem.Severity.CRITICAL);
-        assertThat(outages("mysql").get(1).summary())
-                .isEqualTo(
-                        "mysql is unavailable to web1, and jobs can run twice because web2 may be using only mysql: no answer");
-        assertThat(outages("redis")).last().returns(Problem.Severity.CRITICAL, Problem::severity);
     }
 
-    @ParameterizedTest
-    @CsvSource({"45, WARNING", "24, CRITICAL", "-300, CRITICAL"})
-    void outageIsCriticalIfANodeVanishedShortlyBeforeOrDuringIt(int secondsBefore, Problem.Severity severity) {
+    @Test
+    void runThatVanishedWithRedisIsNotifiedUntilItsLockIsFree() {
         pass(30);
-        if (secondsBefore < 0) {
-            running.forEach(node -> node.lose(node.toMysql));
+        for (Node node : running) {
+            String owner = "web9:1:0000000000000009";
+            Write take = new Write(List.of("feed"), "", "", owner, owner, Duration.ofSeconds(60), Optional.empty());
+            answer(node.toMysql.locks.write(take.relyingOnRedis(true)));
+            node.lose(node.toRedis);
         }
-        pass(-secondsBefore);
-        running.remove(web2);
-        pass(secondsBefore);
-        web1.lose(web1.toMysql);
         pass(90);
+        Problem.Key blocked = new Problem.Key("blocked", "feed");
 
-        assertThat(outages("mysql")).last().returns(severity, Problem::severity);
+        assertThat(opened)
+                .filteredOn(problem -> problem.key().equals(blocked))
+                .singleElement()
+                .returns(Problem.Severity.CRITICAL, Problem::severity)
+                .extracting(Problem::remedy)
+                .isEqualTo("Restore Redis. Or check that web9 is off, and then:"
+                        + " indexer-coordinator release feed --force --now");
+
+        running.forEach(node -> node.toMysql.locks.forget());
+        pass(90);
+        assertThat(resolved).map(Problem::key).contains(blocked);
     }
 
     @Test
-    void heartbeatStoredOnlyInTheLostStoreMakesTheOutageCritical() {
-        pass(30);
-        web2.lose(web2.toMysql);
-        web1.toMysql.records.refusesWrites = true;
-        pass(300);
-        web1.toMysql.records.refusesWrites = false;
-        web1.lose(web1.toRedis);
-        pass(90);
-
-        assertThat(outages("redis")).last().returns(Problem.Severity.CRITICAL, Problem::severity);
-    }
-
-    @Test
-    void cleanStopThatOneStoreMissedDoesNotMakeAnOutageCritical() {
+    void cleanStopThatOneStoreMissedIsNotReportedDuringAnOutage() {
         pass(30);
         web2.toMysql.records.refusesWrites = true;
         web2.stop();
@@ -161,39 +155,6 @@ final class TwoStoresTest {
         pass(300);
 
         assertThat(opened).singleElement().returns(Problem.Severity.WARNING, Problem::severity);
-    }
-
-    @Test
-    void nodeThatReachesBothStoresReportsASplitOfOtherNodes() throws Exception {
-        Node web3 = new Node("web3");
-        pass(30);
-        web2.lose(web2.toMysql);
-        pass(120);
-        assertThat(opened).singleElement().returns(Problem.Severity.WARNING, Problem::severity);
-
-        web3.lose(web3.toRedis);
-        pass(90);
-        for (int round = 0; round < 100; round++) {
-            pass(3);
-            assertThat(running)
-                    .allSatisfy(node -> assertThat(node.poll())
-                            .hasSize(2)
-                            .allMatch(problem -> problem.summary().contains("jobs can run twice")));
-        }
-        assertThat(outages("mysql")).last().returns(Problem.Severity.CRITICAL, Problem::severity);
-    }
-
-    @Test
-    void requiredStoreRulesOutASplit() throws Exception {
-        running.clear();
-        Node web3 = new Node("web3", /* requiresMysql= */ true);
-        Node web4 = new Node("web4", /* requiresMysql= */ true);
-        pass(30);
-        running.remove(web4);
-        web3.lose(web3.toRedis);
-        pass(90);
-
-        assertThat(outages("redis")).singleElement().returns(Problem.Severity.WARNING, Problem::severity);
     }
 
     @ParameterizedTest
@@ -243,8 +204,7 @@ final class TwoStoresTest {
                 List.of(),
                 ended -> Resolution.RECOVERED,
                 ended -> Optional.empty(),
-                Succession.NONE,
-                /* mayBeSplit= */ false);
+                Succession.NONE);
     }
 
     private List<Problem> outages(String store) {
@@ -274,8 +234,8 @@ final class TwoStoresTest {
 
     /** One node's connection to one store. No job runs, so the nodes need not share their locks. */
     private record Link(SilenceableStore locks, FaultyRecordStore records) {
-        LockStores.Member member(boolean required) {
-            return new LockStores.Member(locks, required, Duration.ZERO);
+        LockStores.Member member() {
+            return new LockStores.Member(locks, /* required= */ false, Duration.ZERO);
         }
     }
 
@@ -288,13 +248,8 @@ final class TwoStoresTest {
         final RecordingNotifier notifier;
 
         Node(String name) throws Exception {
-            this(name, /* requiresMysql= */ false);
-        }
-
-        Node(String name, boolean requiresMysql) throws Exception {
             LiveConfiguration live = new LiveConfiguration(Fleet.configuration(name, "indexers: { feed: {} }"));
-            LockOperations locks = new LockOperations(
-                    new LockStores(List.of(toRedis.member(/* required= */ false), toMysql.member(requiresMysql))));
+            LockOperations locks = new LockOperations(new LockStores(List.of(toRedis.member(), toMysql.member())));
             SharedRecords records = new SharedRecords(List.of(toRedis.records, toMysql.records), 1);
             monitor = VirtualMonitor.poller(live, locks, records, time, wallClock);
             notifier = new RecordingNotifier(

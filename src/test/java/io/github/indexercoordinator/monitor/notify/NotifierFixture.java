@@ -115,8 +115,7 @@ abstract class NotifierFixture {
                 List.of(event),
                 ended -> resolution,
                 ended -> Optional.empty(),
-                succession,
-                /* mayBeSplit= */ false);
+                succession);
     }
 
     HealthReport report(List<Problem> problems, Set<String> unknownKinds, boolean quorumLost) {
@@ -130,8 +129,7 @@ abstract class NotifierFixture {
                 List.of(),
                 ended -> resolution,
                 ended -> Optional.empty(),
-                succession,
-                /* mayBeSplit= */ false);
+                succession);
     }
 
     void pass(int seconds, HealthReport report) {

@@ -291,8 +291,7 @@ final class NotifyVerticleIT {
                 occurrences,
                 ended -> Resolution.RECOVERED,
                 ended -> Optional.empty(),
-                succession,
-                /* mayBeSplit= */ false);
+                succession);
     }
 
     private static final class Feed implements HealthFeed {

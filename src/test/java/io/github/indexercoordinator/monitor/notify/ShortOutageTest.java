@@ -9,8 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests store outages of under 30 seconds. Such an outage causes no notification, unless it recurs or splits the
- * fleet.
+ * Tests store outages of under 30 seconds. Such an outage causes no notification, unless it recurs.
  */
 @Tag("gate")
 final class ShortOutageTest extends OutageFixture {
@@ -64,37 +63,6 @@ final class ShortOutageTest extends OutageFixture {
         pass(60);
 
         assertSent("redis", "opened", "resolved");
-    }
-
-    @Test
-    void splitIsSentBeforeThirtySecondsHavePassed() throws Exception {
-        start(Setup.BOTH);
-        nodes.get(1).lose("redis");
-        nodes.get(2).lose("mysql");
-        pass(16);
-
-        assertThat(mails)
-                .flatMap(Notification::problems)
-                .hasSize(2)
-                .allMatch(problem -> problem.summary().contains("jobs can run twice"));
-        restore("redis mysql");
-        pass(90);
-        assertSent("redis mysql", "opened", "resolved");
-    }
-
-    /** Each side detects only that one store is unreachable, and that the other side's heartbeats have stopped. */
-    @Test
-    void splitIsSentEvenIfNoNodeReachesBothStores() throws Exception {
-        start(Setup.BOTH);
-        for (int i = 0; i < nodes.size(); i++) {
-            nodes.get(i).lose(i < 2 ? "mysql" : "redis");
-        }
-        pass(25);
-
-        assertThat(outages(mails)).contains("opened mysql");
-        restore("redis mysql");
-        pass(120);
-        assertThat(openAtReceiver()).isEmpty();
     }
 
     @ParameterizedTest

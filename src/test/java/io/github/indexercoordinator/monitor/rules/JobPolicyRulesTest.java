@@ -40,8 +40,16 @@ final class JobPolicyRulesTest {
 
     @Test
     void resultThatMayBeInAnUnreachableStoreIsReportedAsUnknown() throws Exception {
-        LockObservation locks =
-                new LockObservation(false, false, false, 1_000_000, 1_000_000, 0, Duration.ZERO, List.of("redis"));
+        LockObservation locks = new LockObservation(
+                false,
+                false,
+                false,
+                1_000_000,
+                1_000_000,
+                0,
+                Duration.ZERO,
+                List.of("redis"),
+                LockObservation.Doubt.NONE);
         Decision.Terms terms = new Decision.Terms("web1", false, Duration.ZERO, /* atMostOnce= */ true);
         Ledger pending = new Ledger(LastRun.NONE, 1, 0, Ledger.NONE.nextTrigger(), Pause.NONE, Map.of(), Map.of());
         Ledger running =

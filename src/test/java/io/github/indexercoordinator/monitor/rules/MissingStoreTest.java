@@ -22,14 +22,15 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the text of {@code store-down} when some or all nodes cannot reach Redis or an optional MySQL. */
 final class MissingStoreTest {
-    private static final String HEAD_START = "leaves its runs to the nodes that reach both stores for up to 30 s";
+    private static final String HEAD_START = "leaves its runs to the nodes that reach both stores";
 
     @Test
     void storeDownStatesThatTheNodeLeavesItsRunsToOtherNodes() throws Exception {
         for (String store : List.of("redis", "mysql")) {
             SnapshotBuilder fleet = new SnapshotBuilder("");
             lose(fleet, "web1", store, List.of("web2"));
-            String summary = store + " is unreachable from web1, which " + HEAD_START + ": refused";
+            String summary = store + " is unreachable from web1, which " + HEAD_START
+                    + (store.equals("redis") ? " for up to 30 s" : "") + ": refused";
 
             assertThat(List.of(seenByWeb1(fleet, store), seenByCommand(fleet, store), seenByCommand(fleet, "")))
                     .allSatisfy(problems -> assertThat(problems)
@@ -47,10 +48,10 @@ final class MissingStoreTest {
 
         assertThat(seenByWeb1(fleet, "mysql"))
                 .extracting(Problem::summary)
-                .containsExactly("mysql is unavailable to web1, and jobs run without it: refused");
+                .containsExactly("mysql is unavailable to web1, so no run starts until it is back: refused");
         assertThat(seenByCommand(fleet, ""))
                 .extracting(Problem::summary)
-                .containsExactly("mysql is unreachable from web1: refused");
+                .containsExactly("mysql is unreachable from web1, so no run starts until it is back: refused");
     }
 
     @Test

@@ -286,7 +286,7 @@ final class Node {
         if (store.isWritableFrom(host.machine)) {
             writesReconnected(store);
         } else {
-            workers.values().forEach(worker -> worker.onStoreDown(store.name));
+            workers.values().forEach(worker -> worker.onStoreDown());
         }
     }
 

@@ -68,7 +68,13 @@ class MysqlBatchReadIT {
                 MariadbProcess.uri(proxy.port(), "shop"), () -> "", TlsSettings.STANDARD, timeout, timeout, "batch");
         store = closedWith(
                 vertx,
-                new MysqlLockStore(vertx, address, MysqlNames.standard("shop"), new Random(1), LinkListener.NONE),
+                new MysqlLockStore(
+                        vertx,
+                        address,
+                        MysqlNames.standard("shop"),
+                        /* grants= */ false,
+                        new Random(1),
+                        LinkListener.NONE),
                 MysqlLockStore::close);
         retryUntilSuccess(() ->
                 answer(store.write(new Write(List.of("warm"), "", "", "-", "", Duration.ZERO, Optional.empty()))));

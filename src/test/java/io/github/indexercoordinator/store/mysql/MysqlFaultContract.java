@@ -551,7 +551,12 @@ abstract class MysqlFaultContract {
         return closedWith(
                 vertx,
                 new MysqlLockStore(
-                        vertx, address(uri), MysqlNames.standard("faults"), new Random(1), health.listenerFor("mysql")),
+                        vertx,
+                        address(uri),
+                        MysqlNames.standard("faults"),
+                        /* grants= */ false,
+                        new Random(1),
+                        health.listenerFor("mysql")),
                 MysqlLockStore::close);
     }
 

@@ -92,7 +92,12 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         return closedWith(
                 vertx,
                 new MysqlLockStore(
-                        vertx, address, MysqlNames.standard("contract"), new SecureRandom(), LinkListener.NONE),
+                        vertx,
+                        address,
+                        MysqlNames.standard("contract"),
+                        /* grants= */ false,
+                        new SecureRandom(),
+                        LinkListener.NONE),
                 MysqlLockStore::close);
     }
 

@@ -86,7 +86,7 @@ public record FleetSnapshot(
                 .toList();
     }
 
-    /** Whether enough stores are up for a job to start. */
+    /** Whether enough stores are up to accept a trigger. */
     public boolean canLock() {
         return hasQuorum() && stores.stream().filter(StoreStatus::required).allMatch(StoreStatus::isUp);
     }
@@ -97,17 +97,23 @@ public record FleetSnapshot(
     }
 
     /**
-     * Whether the job {@linkplain Configuration#requiresMysqlLease requires MySQL}, and MySQL is down for every node
-     * that may run the job.
+     * Whether no run of the job starts without MySQL, and MySQL is down for every node that may run the job.
      */
     public boolean waitsForMysql(IndexerSettings job) {
-        if (!configuration.requiresMysqlLease(job.id())) {
+        if (!mysqlGrants() && !configuration.requiresMysqlLease(job.id())) {
             return false;
         }
         List<Member> eligible =
                 liveNodes().stream().filter(node -> node.profile().mayRun(job)).toList();
         List<Member> candidates = eligible.isEmpty() ? liveNodes() : eligible;
         return candidates.isEmpty() ? lacksMysql() : candidates.stream().allMatch(this::lacksMysql);
+    }
+
+    /** Whether no run starts without MySQL, although Redis alone accepts triggers and keeps runs alive. */
+    public boolean mysqlGrants() {
+        return stores.size() == 2
+                && stores.stream().anyMatch(StoreStatus::isMysql)
+                && stores.stream().noneMatch(StoreStatus::required);
     }
 
     /** Whether MySQL is a lock store that the reader cannot use. */

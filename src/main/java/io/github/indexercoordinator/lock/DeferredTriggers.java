@@ -1,0 +1,101 @@
+package io.github.indexercoordinator.lock;
+
+import io.github.indexercoordinator.lock.Ledger.Request;
+import io.vertx.core.json.JsonObject;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The trigger ids that a node has queued without the store that grants the lock. Other nodes may reach only that store,
+ * and may already have run the same ids. A ledger's {@code wantedFence} cannot be lowered, so these triggers raise it
+ * only as far as any next run settles. The first decision that includes the missing store then accepts each id that is
+ * still unknown.
+ *
+ * @param wants for the key of each id, the fencing token that it wants; the oldest first
+ * @param newest the last of these triggers
+ */
+record DeferredTriggers(Map<String, Long> wants, Request newest) {
+    private static final DeferredTriggers NONE = new DeferredTriggers(Map.of(), Request.NONE);
+
+    private static final LedgerField<DeferredTriggers> FIELD =
+            new LedgerField<>("deferred", DeferredTriggers::toJson, DeferredTriggers::fromJson);
+
+    static DeferredTriggers in(Ledger ledger) {
+        return ledger.get(FIELD).map(LedgerField.Tagged::value).orElse(NONE);
+    }
+
+    /** Queues a trigger whose id the ledger does not have. The oldest id beyond the limit counts as not yet run. */
+    static Ledger add(Ledger ledger, String key, long want, Request request, long clockMicros) {
+        Map<String, Long> wants = new LinkedHashMap<>(in(ledger).wants);
+        if (wants.putIfAbsent(key, want) != null) {
+            return ledger;
+        }
+        Ledger next = queue(ledger, 0, request);
+        if (wants.size() > TriggerIds.MAX) {
+            next = queue(next, wants.remove(wants.keySet().iterator().next()), request);
+        }
+        return next.withNewest(FIELD, clockMicros, new DeferredTriggers(wants, request));
+    }
+
+    /** Turns the ids that no node has decided meanwhile into ordinary triggers, and drops the others. */
+    static Ledger accept(Ledger ledger, long clockMicros) {
+        DeferredTriggers deferred = in(ledger);
+        if (deferred.wants.isEmpty()) {
+            return ledger;
+        }
+        Map<String, Long> unknown = new LinkedHashMap<>(deferred.wants);
+        unknown.keySet().removeAll(ledger.triggerIds().keySet());
+        // The tag stays the same, so a list that another node is extending without this store wins the merge.
+        Ledger next = TriggerIds.add(ledger, unknown, clockMicros)
+                .with(FIELD, ledger.get(FIELD).orElseThrow().fence(), NONE);
+        long want = unknown.values().stream().reduce(0L, Math::max);
+        boolean isServed = want <= ledger.settledFence()
+                || (want <= ledger.fence() && ledger.hasPendingRun() && !ledger.hasQueuedTrigger());
+        Request newest = deferred.newest;
+        Request by = unknown.containsKey(TriggerRequest.key(newest.triggerId()))
+                ? newest
+                : new Request("", newest.source(), newest.atMillis());
+        return isServed ? next : queue(next, want, by);
+    }
+
+    /** Queues a run with at least this fencing token. A queued trigger for the job's whole work keeps its place. */
+    private static Ledger queue(Ledger ledger, long want, Request request) {
+        if (ledger.hasQueuedTrigger() && PartialRuns.isWhole(ledger, ledger.nextTrigger())) {
+            return ledger.requested(want, ledger.nextTrigger());
+        }
+        long used = Collections.max(List.of(ledger.wantedFence(), ledger.fence(), ledger.settledFence()));
+        return ledger.requested(Math.max(want, used + 1), request);
+    }
+
+    Optional<Long> wantOf(String key) {
+        return Optional.ofNullable(wants.get(key));
+    }
+
+    private JsonObject toJson() {
+        return wants.isEmpty()
+                ? JsonObject.of()
+                : JsonObject.of(
+                        "ids",
+                        new JsonObject(new LinkedHashMap<String, Object>(wants)),
+                        "id",
+                        newest.triggerId(),
+                        "source",
+                        newest.source(),
+                        "at",
+                        newest.atMillis());
+    }
+
+    private static DeferredTriggers fromJson(JsonObject json) {
+        JsonObject ids = json.getJsonObject("ids", JsonObject.of());
+        Map<String, Long> wants = new LinkedHashMap<>();
+        ids.fieldNames().stream()
+                .sorted(Comparator.comparing(ids::getLong))
+                .forEach(key -> wants.put(key, ids.getLong(key)));
+        return new DeferredTriggers(
+                wants, new Request(json.getString("id", ""), json.getString("source", ""), json.getLong("at", 0L)));
+    }
+}
