@@ -43,7 +43,7 @@ final class TriggerReplies {
     JsonObject queued(Trigger trigger, QueueReason reason, long wantedFence, Optional<Holder> holder) {
         Optional<Duration> remaining = reason == QueueReason.RECOVERY
                 ? events.get().restartWaitIn(resources.stores())
-                : holder.flatMap(Holder::remainingTtl);
+                : holder.flatMap(Holder::expiresIn);
         return publish(events.get().queued(trigger, reason, wantedFence, holder, remaining));
     }
 

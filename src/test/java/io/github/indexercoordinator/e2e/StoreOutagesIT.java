@@ -14,7 +14,6 @@ import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
-import io.github.indexercoordinator.testing.NotificationSink;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.vertx.core.Vertx;
@@ -37,14 +36,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests nodes with Redis and optional MySQL, while some or all of them cannot use one of the stores. A node that lacks
- * a store delays its runs for up to 30 s, which gives the nodes with both stores a <em>head start</em>.
+ * Redis delays its runs for up to 30 s, which gives the nodes with both stores a <em>head start</em>.
  */
 @SuppressWarnings("NullAway.Init") // set before each test
 @Tag("slow")
 final class StoreOutagesIT {
     private static final MariadbProcess MARIADB = new MariadbProcess();
     private static final AtomicInteger DATABASES = new AtomicInteger();
-    private static final String HEAD_START = "leaves its runs to the nodes that reach both stores for up to 30 s";
+    private static final String HEAD_START = "leaves its runs to the nodes that reach both stores";
 
     /** So long that no routine poll falls within a test, so a poll cannot be what starts a run. */
     private static final String LONG_TTL = "5m";
@@ -82,11 +81,10 @@ final class StoreOutagesIT {
         answer(vertx.close());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"redis", "mysql"})
-    void staleLockInARecoveredStoreDoesNotStopTheCurrentRun(String store) throws Exception {
+    @Test
+    void staleLockInARecoveredRedisDoesNotStopTheCurrentRun() throws Exception {
         Node node = fleet.start("web1", throughProxy() + jobs("8s", "price: { group: g }, stock: { group: g }"));
-        FaultProxy link = store.equals("redis") ? fleet.redisLink(node) : mysqlLink;
+        FaultProxy link = fleet.redisLink(node);
         awaitBothStores(node);
         assertThat(node.request("price", "first").getJsonArray("stores")).hasSize(2);
         disconnect(node, link);
@@ -171,16 +169,18 @@ final class StoreOutagesIT {
                 () -> problems(node).stream()
                                 .noneMatch(problem -> problem.kind().equals("store-down"))
                         && node.http("GET", "/api/status").body().contains("web2"));
-        mysqlLink.refuse(true);
-        mysqlLink.reset();
+        redis.close();
 
         node.request("price", "at-the-start");
 
-        eventually("a node has started it", Duration.ofSeconds(20), () -> fleet.count("lock-won", "price") == 1);
+        eventually(
+                "a node has started it",
+                Duration.ofSeconds(20),
+                () -> nodes.stream().anyMatch(each -> each.events().count("lock-won", "price") == 1));
     }
 
     @Test
-    void magentosJobsWaitForMysqlWhileOtherJobsAndExecRun() throws Exception {
+    void mysqlOutageDelaysAllRunsAndIsCriticalInAShop() throws Exception {
         fleet.working(command -> command.exit(0));
         Database shop = new Database("127.0.0.1:" + mysqlLink.port(), database, MARIADB.user(), new Secret(""));
         Node node = fleet.startInShop("web1", shop, jobs(LONG_TTL, "price: {}, feed: {}"));
@@ -188,9 +188,9 @@ final class StoreOutagesIT {
         disconnect(node, mysqlLink);
 
         assertThat(node.request("price", "during").getString("event")).isEqualTo("queued");
-        assertThat(node.request("feed", "during").getString("event")).isEqualTo("lock-won");
+        assertThat(node.request("feed", "during").getString("event")).isEqualTo("queued");
         assertThat(command(node.configuration(), "exec", "price", "--", "true").exitCode())
-                .isZero();
+                .isEqualTo(69);
         awaitProblem(node, "store-down", "Magento's jobs wait");
         assertThat(problems(node)).singleElement().returns(Problem.Severity.CRITICAL, Problem::severity);
         assertThat(command(node.configuration(), "doctor").text()).contains("Magento's jobs wait");
@@ -201,41 +201,33 @@ final class StoreOutagesIT {
         JsonObject resumed = node.events().first("lock-won", "price");
         assertThat(resumed.getString("triggerId")).isEqualTo("during");
         assertThat(resumed.getJsonArray("stores")).containsExactly("redis", "mysql");
+        node.events().first("lock-won", "feed");
         pollSlowly("no problem is left", () -> problems(node).isEmpty());
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void splitOpensAnOverlapProblemWhenConnectionsRecover(boolean afterBothRunsEnded) throws Exception {
-        try (NotificationSink sink = new NotificationSink()) {
-            String jobs = sink.settings() + jobs("6s", "price: {}");
-            mysqlLink.refuse(true);
-            Node onRedis = fleet.start("web1", throughProxy() + jobs);
-            onRedis.request("price", "one");
-            Node onMysql = fleet.start("web2", direct("") + jobs);
-            disconnect(onMysql, fleet.redisLink(onMysql));
-            onMysql.request("price", "two");
-            onMysql.events().first("lock-won", "price");
-            if (afterBothRunsEnded) {
-                // Overlaps of up to 5 s are not reported, and these heartbeats take longer.
-                onMysql.events().await(25, "heartbeat", "price");
-                for (Node node : List.of(onRedis, onMysql)) {
-                    node.command("price").exit(0);
-                    node.events().first("released", "price");
-                }
-            }
+    void splitStartsNoSecondRun(boolean holderKeepsRedis) throws Exception {
+        String jobs = jobs("3s", "price: { whenBusy: queue }");
+        Node onRedis = fleet.start("web1", throughProxy() + jobs);
+        Node onMysql = fleet.start("web2", direct("") + jobs);
+        awaitBothStores(onRedis);
+        awaitBothStores(onMysql);
+        Node holder = holderKeepsRedis ? onRedis : onMysql;
+        Node other = holderKeepsRedis ? onMysql : onRedis;
+        holder.request("price", "one");
 
-            mysqlLink.refuse(false);
-            fleet.redisLink(onMysql).refuse(false);
+        disconnect(onRedis, mysqlLink);
+        disconnect(onMysql, fleet.redisLink(onMysql));
+        assertThat(other.request("price", "two").getString("event")).isEqualTo("queued");
+        // More than two TTLs.
+        holder.events().await(holder.events().count("heartbeat", "price") + 25, "heartbeat", "price");
 
-            for (Node node : List.of(onRedis, onMysql)) {
-                awaitProblem(node, "overlap", "held the same lock");
-            }
-            pollSlowly(
-                    "the overlap is notified",
-                    () -> sink.requests("/hook").stream()
-                            .anyMatch(request -> request.body().encode().contains("\"kind\":\"overlap\"")));
-        }
+        assertThat(command(other.configuration(), "exec", "price", "--", "true").exitCode())
+                .isEqualTo(holderKeepsRedis ? 75 : 69);
+        assertThat(other.events().of("lock-won", "price"))
+                .noneMatch(won -> won.getString("node").equals(other.name()));
+        assertThat(holder.events().of("lock-lost", "price")).isEmpty();
     }
 
     @Test

@@ -165,7 +165,9 @@ final class RaceTest {
     private LockStore.Write undoLastWrite() {
         LockStore.Write last = redis.writes.get(redis.writes.size() - 1);
         redis.forget();
-        redis.setLedger("price", new JsonObject(last.expectedLedger()));
+        if (!last.expectedLedger().isEmpty()) {
+            redis.setLedger("price", new JsonObject(last.expectedLedger()));
+        }
         return last;
     }
 

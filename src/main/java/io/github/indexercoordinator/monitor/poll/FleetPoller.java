@@ -19,6 +19,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.monitor.fleet.snapshot.SharedLocks;
 import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
+import io.github.indexercoordinator.monitor.poll.SelfReport.Reach;
 import io.github.indexercoordinator.store.redis.RedisLockStore;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
@@ -129,7 +130,7 @@ final class FleetPoller {
         if (age.compareTo(Membership.HEARTBEAT.multipliedBy(2)) > 0) {
             // This process was frozen, and the other nodes may have been too. Treating that as an outage gives them
             // time to send a heartbeat before they count as gone.
-            self.setAvailable(false);
+            self.setReach(Reach.NOTHING);
         }
         heartbeatAt = clock.now();
         return stores.probe()
@@ -139,7 +140,7 @@ final class FleetPoller {
                 .onFailure(cause -> {
                     LOG.debug("could not exchange node heartbeats: {}", cause.getMessage());
                     setNodes(Optional.empty());
-                    self.setAvailable(false);
+                    self.setReach(Reach.NOTHING);
                 })
                 .otherwiseEmpty();
     }
@@ -177,7 +178,8 @@ final class FleetPoller {
         }
         FleetSnapshot own = snapshot(configuration, List.of(), SharedLocks.UNKNOWN);
         boolean needsMysql = own.mysqlGrants() || configuration.hasJobsThatRequireMysql();
-        self.setAvailable(own.canLock() && !(needsMysql && own.lacksMysql()));
+        Reach withStores = needsMysql && own.lacksMysql() ? Reach.TRIGGERS : Reach.RUNS;
+        self.setReach(own.canLock() ? withStores : Reach.NOTHING);
         return Future.all(
                         sources.database().onSuccess(identity -> database = identity),
                         registry.find(configuration.node()).onSuccess(this::onOwnRecord),

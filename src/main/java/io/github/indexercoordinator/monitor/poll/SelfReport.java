@@ -58,7 +58,7 @@ final class SelfReport {
     private Optional<Member> namesake = Optional.empty();
     private Optional<Instant> recoveredAt = Optional.empty();
     private List<String> nodesWithAllStores = List.of();
-    private boolean inOutage;
+    private Reach reach = Reach.RUNS;
 
     /** The start of the last outage, until it has been checked for missed {@code expectSchedule} times. */
     private Optional<Instant> uncheckedOutage = Optional.empty();
@@ -78,19 +78,27 @@ final class SelfReport {
         missed.merge(job, dueAt, BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
 
-    /** Notes whether this node can take locks and publish heartbeats. */
-    void setAvailable(boolean available) {
-        if (available && inOutage) {
+    /** What a node can do with the stores that it reaches, in ascending order. */
+    enum Reach {
+        NOTHING,
+        /** It accepts triggers and publishes heartbeats, but some or all runs wait for MySQL. */
+        TRIGGERS,
+        RUNS
+    }
+
+    /** Notes what this node can do. Each improvement counts as a recovery. */
+    void setReach(Reach next) {
+        if (next.compareTo(reach) > 0) {
             recoveredAt.ifPresent(earlierRecoveries::add);
             if (earlierRecoveries.size() > MAX_EARLIER_RECOVERIES) {
                 earlierRecoveries.remove(0);
             }
             recoveredAt = Optional.of(stores.now());
         }
-        if (!available && !inOutage) {
+        if (next != Reach.RUNS && reach == Reach.RUNS) {
             uncheckedOutage = Optional.of(stores.now());
         }
-        inOutage = !available;
+        reach = next;
     }
 
     /**
@@ -131,7 +139,7 @@ final class SelfReport {
      */
     void update(List<JobStatus> jobs) {
         Instant now = stores.now();
-        if (!inOutage && uncheckedOutage.isPresent()) {
+        if (reach == Reach.RUNS && uncheckedOutage.isPresent()) {
             Instant from = uncheckedOutage.get();
             jobs.forEach(job -> noteExpectedRun(job, from, recoveredAt.orElse(now)));
             uncheckedOutage = Optional.empty();

@@ -133,7 +133,9 @@ public final class StoreDownRule implements HealthRule {
                 store.name(),
                 store.required(),
                 reported.since(),
-                Optional.empty(),
+                Optional.of(reported.summary().split(": ", 2))
+                        .filter(parts -> parts.length > 1)
+                        .map(parts -> parts[1]),
                 Optional.of(reported.remedy().replace(DETAILS, "")));
     }
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The lock store contract on MySQL or MariaDB, and the behavior that is specific to those servers. */
@@ -87,17 +88,16 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
     }
 
     protected MysqlLockStore store(String uri) {
+        return store(uri, /* grants= */ false);
+    }
+
+    private MysqlLockStore store(String uri, boolean grants) {
         MysqlAddress address =
                 new MysqlAddress(uri, () -> "", TlsSettings.STANDARD, Duration.ofSeconds(5), TTL, "contract");
         return closedWith(
                 vertx,
                 new MysqlLockStore(
-                        vertx,
-                        address,
-                        MysqlNames.standard("contract"),
-                        /* grants= */ false,
-                        new SecureRandom(),
-                        LinkListener.NONE),
+                        vertx, address, MysqlNames.standard("contract"), grants, new SecureRandom(), LinkListener.NONE),
                 MysqlLockStore::close);
     }
 
@@ -178,6 +178,85 @@ abstract class MysqlLockStoreContract extends LockStoreContract {
         assertEquals(
                 "app_lock:import indexer_lock:price indexer_lock:warm",
                 probe().query("SELECT GROUP_CONCAT(name ORDER BY name SEPARATOR ' ') FROM indexer_lock"));
+    }
+
+    /** Takes the locks for a moment, and waits until that has passed. */
+    private void holdBriefly(LockStore grantor, List<String> names, boolean reliesOnRedis) throws Exception {
+        Write write = new Write(names, "", "", "a", "a", Duration.ofMillis(20), Optional.empty());
+        assertThat(answer(grantor.write(write.relyingOnRedis(reliesOnRedis))).applied())
+                .isTrue();
+        eventually(
+                "the locks have expired",
+                () -> answer(store().read(names)).locks().stream().allMatch(LockStore.Lock.FREE::equals));
+    }
+
+    private static boolean isGranted(LockStore grantor, List<String> names) {
+        return answer(grantor.write(new Write(names, "", "", "b", "b", TTL, Optional.empty())))
+                .applied();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"price", "price group.a"})
+    void lockOfARunThatReliesOnRedisStaysHeldUntilItsLapseIsCleared(String locks) throws Exception {
+        LockStore grantor = store(serverUri(), /* grants= */ true);
+        List<String> names = List.of(locks.split(" ", -1));
+        holdBriefly(grantor, names, /* reliesOnRedis= */ true);
+        free(names, "", "", "a", "revoked:a");
+
+        for (String name : names) {
+            assertThat(isGranted(grantor, names)).isFalse();
+            LockStore.Lock lock = answer(grantor.read(List.of(name))).locks().get(0);
+            LockStore.Lapse lapse = lock.lapse().orElseThrow();
+            assertThat(lock.owner()).isEqualTo("revoked:a");
+            assertThat(lapse.ttl()).contains(Duration.ofSeconds(1));
+            answer(grantor.clearLapse(name, new LockStore.Lapse(lapse.expiredAtMicros() - 1, lapse.ttl())));
+            assertThat(isGranted(grantor, List.of(name))).isFalse();
+
+            answer(grantor.clearLapse(name, lapse));
+        }
+
+        assertThat(isGranted(grantor, names)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"price", "price group.a"})
+    void lockOfARunThatDoesNotRelyOnRedisExpires(String locks) throws Exception {
+        LockStore grantor = store(serverUri(), /* grants= */ true);
+        List<String> names = List.of(locks.split(" ", -1));
+        holdBriefly(grantor, names, /* reliesOnRedis= */ false);
+        probe().query("UPDATE indexer_lock SET writes = writes - writes MOD 1000 + 999");
+
+        free(names, "", "", "a", "revoked:a");
+
+        assertThat(isGranted(grantor, names)).isTrue();
+    }
+
+    @Test
+    void lockThatAnEarlierReleaseHasTakenLapses() throws Exception {
+        LockStore grantor = store(serverUri(), /* grants= */ true);
+        holdBriefly(grantor, List.of("price"), /* reliesOnRedis= */ false);
+
+        probe().query("UPDATE indexer_lock SET owner = 'old', expires_at = expires_at + 1, writes = writes + 1");
+
+        assertThat(answer(grantor.read(List.of("price"))).locks().get(0).lapse())
+                .hasValueSatisfying(lapse -> assertThat(lapse.ttl()).isEmpty());
+        assertThat(isGranted(grantor, List.of("price"))).isFalse();
+    }
+
+    @Test
+    void sweepKeepsALapsedSocketLockAndListsIt() throws Exception {
+        LockStore grantor = store(serverUri(), /* grants= */ true);
+        holdBriefly(grantor, List.of("app_lock:relies"), /* reliesOnRedis= */ true);
+        holdBriefly(grantor, List.of("app_lock:alone"), /* reliesOnRedis= */ false);
+        // Moves the expiry back by 1,000 s, which leaves its last nine digits.
+        probe().query("UPDATE indexer_lock SET expires_at = expires_at - 1000000000");
+
+        answer(grantor.deleteExpiredSocketLocks());
+
+        assertThat(probe().query("SELECT GROUP_CONCAT(name) FROM indexer_lock WHERE name LIKE 'app%'"))
+                .isEqualTo("app_lock:relies");
+        assertThat(answer(grantor.lapsedSocketLocks())).containsExactly("app_lock:relies");
+        assertThat(answer(grantor.namedSocketLocks())).containsExactly("app_lock:relies");
     }
 
     @Test
