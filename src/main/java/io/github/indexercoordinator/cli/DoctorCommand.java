@@ -2,7 +2,7 @@ package io.github.indexercoordinator.cli;
 
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
-import io.github.indexercoordinator.cli.client.MovedStoreQuery;
+import io.github.indexercoordinator.cli.client.LookupTimeoutQuery;
 import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.cli.log.LogSetup;
@@ -66,7 +66,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         Configuration configuration = root.configuration();
         List<Finding> findings = new ArrayList<>(configuration(configuration));
         DoctorReading.Result stores = stores(configuration);
-        findings.addAll(withMovedStores(stores.findings(), configuration));
+        findings.addAll(withLookupTimeouts(stores.findings(), configuration));
         if (Platform.isWindows()) {
             findings.addAll(windowsHost(configuration));
         } else {
@@ -103,27 +103,27 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
     }
 
     /**
-     * Adds the lock stores whose host name has moved to a different server. If there are any, it drops the findings
-     * that nodes are down: those nodes only seem to be down, and starting one would run jobs twice.
+     * Adds the lock stores whose host name the node cannot resolve in time. If there are any, it drops the findings that
+     * nodes are down, because the node is running.
      */
-    private List<Finding> withMovedStores(List<Finding> known, Configuration configuration) throws Exception {
+    private List<Finding> withLookupTimeouts(List<Finding> known, Configuration configuration) throws Exception {
         NodeTarget node;
         try {
             node = target(null, configuration);
         } catch (CommandFailure malformedUrl) {
             Finding notAsked = Finding.warning(
                     "nodes",
-                    "COORDINATOR_NODE is not a valid URL, so doctor cannot ask the node whether a lock store has moved",
+                    "COORDINATOR_NODE is not a valid URL, so doctor cannot ask the node whether it reaches the lock stores",
                     "set it to a URL such as http://web1:8085, or unset it");
             return Stream.concat(known.stream(), Stream.of(notAsked)).toList();
         }
-        List<Finding> moved = MovedStoreQuery.ask(node, configuration).stream()
+        List<Finding> timeouts = LookupTimeoutQuery.ask(node, configuration).stream()
                 .map(problem -> Finding.problem(problem.subject(), problem.summary(), problem.remedy()))
                 .toList();
-        if (moved.isEmpty()) {
+        if (timeouts.isEmpty()) {
             return known;
         }
-        return Stream.concat(moved.stream(), known.stream().filter(found -> found.grade() != Grade.NODE_DOWN))
+        return Stream.concat(timeouts.stream(), known.stream().filter(found -> found.grade() != Grade.NODE_DOWN))
                 .toList();
     }
 

@@ -3,7 +3,7 @@ package io.github.indexercoordinator.cli;
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.CommandLoop;
 import io.github.indexercoordinator.cli.client.ExitCode;
-import io.github.indexercoordinator.cli.client.MovedStoreQuery;
+import io.github.indexercoordinator.cli.client.LookupTimeoutQuery;
 import io.github.indexercoordinator.cli.client.NodeClient;
 import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.client.StoreSession;
@@ -65,7 +65,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
     @Option(
             names = "--node",
             paramLabel = "URL",
-            description = "The node to query if all lock stores are down, and to ask whether a lock store has moved."
+            description = "The node to query if all lock stores are down, and to ask about its DNS timeouts."
                     + " Default: $$COORDINATOR_NODE, or this host's.")
     private @Nullable String node;
 
@@ -140,7 +140,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
             return shown;
         }
         return new ReportWithOutput(
-                shown.report().withMovedStores(MovedStoreQuery.ask(target, configuration)), shown.outputs());
+                shown.report().withLookupTimeouts(LookupTimeoutQuery.ask(target, configuration)), shown.outputs());
     }
 
     /**

@@ -73,8 +73,9 @@ public interface LockStore {
     }
 
     /**
-     * How long ago the store is known to have restarted without its data. A lost lock can stay in use for one TTL, so
-     * the caller acquires no new lock here until that much time has passed. Sends no request.
+     * How long ago the store is known to have restarted without its data, or to have moved to a different server. A lost
+     * lock can stay in use for one TTL, so the caller acquires no new lock here until that much time has passed.
+     * Sends no request.
      */
     default Duration timeSinceDataLoss() {
         return FOREVER;

@@ -373,6 +373,11 @@ public final class MagentoModule {
         backlogs.ifPresent(BacklogWatch::close);
     }
 
+    /** Reconnects to Magento's database, because its host name has moved to a different server. */
+    public void followDatabase() {
+        connection.ifPresent(MysqlReads::followName);
+    }
+
     /** Closes the connection to Magento's database, and deletes the file cache. */
     public Future<Void> close() {
         return connection

@@ -122,10 +122,10 @@ final class Node implements StoreHealth.Listener {
         takeover =
                 stateDirectory.flatMap(state -> EarlyTakeover.of(state, vertx.eventBus(), live, stores, host.clock()));
         metrics = new NodeMetrics(meters, heartbeatIntervals(), host.wallClock(), System::nanoTime);
-        movedStores =
-                new MovedStores(stores.nameWatches(socket.map(LocalSocket::stores), this::subscription, host.clock()));
-        fleet = new NodeMonitoring(
-                vertx, live, servers, host, movedStores, () -> jobs.get().retiring(), this::state);
+        movedStores = new MovedStores(
+                stores.nameWatches(socket.map(LocalSocket::stores), this::subscription, host.clock()),
+                magento::followDatabase);
+        fleet = new NodeMonitoring(vertx, live, servers, host, () -> jobs.get().retiring(), this::state);
         LiveNodeReader liveNodes = new LiveNodeReader(configuration, FleetSources.of(servers.stores()));
         peers = JobPeers.of(
                 live, liveNodes::read, liveNodes::youngerNodeMayRun, this::recentNodes, this::nodesWithAllStores);

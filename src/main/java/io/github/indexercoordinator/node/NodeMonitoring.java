@@ -25,7 +25,6 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +53,6 @@ final class NodeMonitoring {
             LiveConfiguration live,
             Servers servers,
             HostResources host,
-            MovedStores movedStores,
             Supplier<List<RemovedJob>> retiring,
             Supplier<NodeState> state) {
         this.live = live;
@@ -77,17 +75,17 @@ final class NodeMonitoring {
                 .forEach(job -> IndexerVerticle.ledgerChanged(vertx.eventBus(), job)));
         foreignMessages =
                 new ForeignMessages(servers.stores().redis().eventNames().tag());
-        localProblems.register(ProblemKind.DATABASE_MISMATCH, () -> Optional.of(databaseMismatches(movedStores)));
+        localProblems.register(ProblemKind.DATABASE_MISMATCH, () -> Optional.of(databaseMismatches()));
         localProblems.register(
                 ProblemKind.UNREADABLE_STATE,
                 () -> Optional.of(
                         SkippedRecordRule.problems(servers.stores().records().skipped())));
     }
 
-    private List<Problem> databaseMismatches(MovedStores movedStores) {
-        List<Problem> problems = new ArrayList<>(movedStores.problems());
-        monitor.snapshot().ifPresent(fleet -> problems.addAll(foreignMessages.problems(fleet.at())));
-        return problems;
+    private List<Problem> databaseMismatches() {
+        return monitor.snapshot()
+                .map(fleet -> foreignMessages.problems(fleet.at()))
+                .orElse(List.of());
     }
 
     /** One thread for the monitor, and one for its file checks. */

@@ -2,49 +2,101 @@ package io.github.indexercoordinator.e2e;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
 import io.github.indexercoordinator.EmbeddedNode;
-import io.github.indexercoordinator.testing.LogCapture;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MovableName;
+import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
+import io.vertx.core.Promise;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The host name of a node's lock stores starts to point to new servers, while the old servers stay up. */
+/** The host name of a node's lock store starts to point to a new server, while the old server stays writable. */
 @Tag("slow")
 final class MovedStoreIT {
+    private static final Duration TTL = Duration.ofSeconds(30);
+
+    @AutoClose
+    private final MovableName name;
+
+    MovedStoreIT(@TempDir Path folder) throws Exception {
+        name = new MovableName(folder);
+    }
+
     @Test
-    void nodeWarnsThatBothStoresHaveMovedAndKeepsWorking(@TempDir Path folder) throws Exception {
-        MariadbProcess oldMysql = MariadbProcess.shared();
-        try (RedisProcess oldRedis = new RedisProcess().start().backdate();
-                RedisProcess newRedis = new RedisProcess().start();
-                MariadbProcess newMysql = new MariadbProcess().start();
-                MovableName name = new MovableName(folder);
-                LogCapture log = new LogCapture("io.github.indexercoordinator.node.NodeMonitoring")) {
-            name.forward(oldRedis.port(), newRedis.port());
-            name.forward(oldMysql.port(), newMysql.port());
-            EmbeddedNode node = answer(EmbeddedNode.builder(name.vertx())
-                    .redis(oldRedis.uri().replace("127.0.0.1", MovableName.HOST))
-                    .mysql(oldMysql.uri("shop").replace("127.0.0.1", MovableName.HOST))
-                    .set("mysql.table", "moved_store")
-                    .job("feed", context -> {})
-                    .start());
-            eventually("the node is ready", node::isReady);
+    void nodeFollowsRedis() throws Exception {
+        try (RedisProcess old = new RedisProcess().start();
+                RedisProcess next = new RedisProcess().start()) {
+            name.forward(old.port(), next.port());
 
-            name.move();
-
-            eventually("both are reported", () -> log.messages(Level.WARN).size() >= 2);
-            List<String> warnings = log.messages(Level.WARN);
-            assertThat(warnings).allMatch(text -> text.contains("store.test") && text.contains("jobs can run twice"));
-            assertThat(warnings).anyMatch(text -> text.startsWith("redis")).anyMatch(text -> text.startsWith("mysql"));
-            assertThat(answer(node.trigger("feed")).getString("event")).isEqualTo("lock-won");
-            assertThat(newRedis.command("KEYS", "*indexer_lock*")).isEqualTo("[]");
+            assertNodeFollows(
+                    EmbeddedNode.builder(name.vertx()).redis(byName(old.uri())).set("redis.waitAfterStart", false),
+                    () -> next.command("KEYS", "indexer_lock:feed").contains("feed"));
         }
+    }
+
+    @Test
+    void nodeFollowsMysql() throws Exception {
+        MariadbProcess old = MariadbProcess.shared();
+        try (MariadbProcess next = new MariadbProcess().start();
+                MysqlProbe admin = new MysqlProbe(name.vertx(), next.uri("shop"))) {
+            name.forward(old.port(), next.port());
+
+            assertNodeFollows(
+                    EmbeddedNode.builder(name.vertx())
+                            .mysql(byName(old.uri("shop")))
+                            .set("mysql.table", "moved_store"),
+                    () -> admin.query("SHOW TABLES").contains("moved_store")
+                            && admin.query("SELECT name FROM moved_store WHERE owner <> ''")
+                                    .contains("feed"));
+        }
+    }
+
+    private static String byName(String uri) {
+        return uri.replace("127.0.0.1", MovableName.HOST);
+    }
+
+    /** A run keeps its lock across the move, and a new run waits for the other nodes to restore theirs. */
+    private void assertNodeFollows(EmbeddedNode.Builder builder, Callable<Boolean> newServerHasLock) throws Exception {
+        Promise<Void> feed = Promise.promise();
+        CompletableFuture<Long> reportStartedAt = new CompletableFuture<>();
+        List<String> outcomes = new CopyOnWriteArrayList<>();
+        EmbeddedNode node = answer(builder.set("lock.ttl", TTL)
+                .set("lock.heartbeat", Duration.ofSeconds(2))
+                .asyncJob("feed", context -> feed.future())
+                .job("report", context -> reportStartedAt.complete(System.nanoTime()))
+                .onEvent(event -> {
+                    if (event.getString("event").equals("released")) {
+                        outcomes.add(event.getString("outcome"));
+                    }
+                })
+                .start());
+        eventually("the node is ready", node::isReady);
+        assertThat(answer(node.trigger("feed")).getString("event")).isEqualTo("lock-won");
+
+        long movedAt = System.nanoTime();
+        name.move();
+
+        pollSlowly("the new server has the lock of the run", newServerHasLock);
+        pollSlowly("a new run starts", () -> {
+            var unused = node.trigger("report");
+            return reportStartedAt.isDone();
+        });
+        assertThat(Duration.ofNanos(reportStartedAt.get() - movedAt)).isGreaterThan(TTL);
+        feed.complete();
+        eventually("both runs end", () -> outcomes.size() >= 2);
+        assertThat(outcomes).containsOnly("succeeded");
+        answer(node.close());
     }
 }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.stream.IntStream;
 
 /**
  * A DNS server that resolves every name outside {@link #DEAD_DOMAIN} to 127.0.0.x with a TTL of an hour, where x is
@@ -27,6 +28,8 @@ final class NameServer implements AutoCloseable {
     private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     final Set<String> queried = new CopyOnWriteArraySet<>();
     volatile int address;
+    /** Unless it is 0, a second record has this address. */
+    volatile int secondAddress;
 
     NameServer() throws IOException {
         Thread answering = new Thread(this::answerAll, "name-server");
@@ -62,8 +65,8 @@ final class NameServer implements AutoCloseable {
     }
 
     /**
-     * Builds the response (RFC 1035, section 4). It repeats the question and, for a query of type A, adds one record
-     * that points to the question's name.
+     * Builds the response (RFC 1035, section 4). It repeats the question and, for a query of type A, adds records
+     * that point to the question's name.
      */
     private byte[] answer(byte[] query) {
         int end = HEAD;
@@ -78,13 +81,16 @@ final class NameServer implements AutoCloseable {
             return new byte[0];
         }
         boolean wanted = address != 0 && ByteBuffer.wrap(query).getShort(end + 1) == ADDRESS;
-        ByteBuffer reply = ByteBuffer.allocate(end + 5 + (wanted ? 16 : 0)).put(query, 0, end + 5);
-        if (wanted) {
+        int[] records = IntStream.of(address, secondAddress)
+                .filter(last -> wanted && last != 0)
+                .toArray();
+        ByteBuffer reply = ByteBuffer.allocate(end + 5 + 16 * records.length).put(query, 0, end + 5);
+        for (int last : records) {
             reply.putShort((short) (0xc000 | HEAD)).putShort((short) ADDRESS).putShort((short) 1);
-            reply.putInt(3600).putShort((short) 4).put(new byte[] {127, 0, 0, (byte) address});
+            reply.putInt(3600).putShort((short) 4).put(new byte[] {127, 0, 0, (byte) last});
         }
         return reply.putShort(2, (short) (address == 0 ? 0x8183 : 0x8180))
-                .putShort(6, (short) (wanted ? 1 : 0))
+                .putShort(6, (short) records.length)
                 .putInt(8, 0)
                 .array();
     }

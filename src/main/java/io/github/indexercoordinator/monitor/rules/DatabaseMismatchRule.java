@@ -8,7 +8,6 @@ import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
-import java.net.InetAddress;
 import java.util.List;
 
 /**
@@ -31,22 +30,6 @@ public final class DatabaseMismatchRule extends NodeRule {
                         + ". Its messages are ignored, but a plain PUBLISH can start jobs in both",
                 "For separate installations, give each a namespace of its own. For one installation, use the same"
                         + " database number in redis.uris on every server. " + RestartAdvice.STOP_ALL);
-    }
-
-    /**
-     * The problem of a node that is connected to a different server than the store's host name now resolves to.
-     *
-     * @param previous the address of the node's connection
-     */
-    public static Problem ofMovedName(String store, String host, InetAddress previous) {
-        return Problem.critical(
-                ProblemKind.DATABASE_MISMATCH,
-                store,
-                store + " has moved: " + host + " now leads to a different writable server, but nodes are still"
-                        + " connected to " + previous.getHostAddress() + ", so jobs can run twice",
-                "Stop the old server or make it read-only, and the nodes reconnect to the new one. If the move was a"
-                        + " mistake, point the name back and restart the nodes that have connected since"
-                        + " (see docs/reference/operations.md)");
     }
 
     @Override

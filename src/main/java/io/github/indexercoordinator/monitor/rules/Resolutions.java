@@ -78,7 +78,7 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
                 recoveredOrRemoved(isConfigured(subject));
             case NODE_GONE, DUPLICATE_NODE, CONFIG_MISMATCH, RELOAD_FAILED, RESTART_REQUIRED ->
                 recoveredOrRemoved(isLive(subject));
-            case DATABASE_MISMATCH -> recoveredOrRemoved(isLive(subject) || isUp(subject));
+            case DATABASE_MISMATCH -> recoveredOrRemoved(isLive(subject));
             case UNREADABLE_STATE ->
                 recoveredOrRemoved(subject.startsWith(Subjects.RECORDS_PREFIX) || isConfigured(subject));
             case STORE_DOWN -> recoveredOrRemoved(isUp(subject));

@@ -95,19 +95,19 @@ public final class StatusReport {
     }
 
     /**
-     * Adds the problems of nodes that are still connected to a store's previous server. They replace {@code no-nodes},
-     * whose remedy (start a node) would run each job twice.
+     * Adds the problems of a node that cannot resolve a store's host name in time. They replace {@code no-nodes},
+     * because that node is running.
      */
-    public StatusReport withMovedStores(List<Problem> moved) {
-        if (moved.isEmpty()) {
+    public StatusReport withLookupTimeouts(List<Problem> timeouts) {
+        if (timeouts.isEmpty()) {
             return this;
         }
         Set<Problem.Key> replaced =
-                new HashSet<>(moved.stream().map(Problem::key).toList());
+                new HashSet<>(timeouts.stream().map(Problem::key).toList());
         Stream<Problem> others = problems().stream()
                 .filter(problem -> !problem.is(ProblemKind.NO_NODES) && !replaced.contains(problem.key()));
         List<JsonObject> problems =
-                Stream.concat(moved.stream(), others).map(Problem::toJson).toList();
+                Stream.concat(timeouts.stream(), others).map(Problem::toJson).toList();
         return new StatusReport(toJson().put("problems", new JsonArray(problems)), outlook);
     }
 

@@ -66,6 +66,9 @@ final class Link<S extends Link.Session> {
     private volatile boolean up;
     private volatile boolean confirmedDown;
 
+    /** When this connection last followed its host name to a different server, by {@link System#nanoTime}. */
+    private volatile Optional<Long> movedAt = Optional.empty();
+
     /** Whether an operation has failed and no thorough health check has passed since. */
     private boolean suspect;
 
@@ -435,6 +438,17 @@ final class Link<S extends Link.Session> {
                 abandon.run();
             }
         });
+    }
+
+    /** Like {@link #restart}, for a move to a server that may lack the old one's data. */
+    void followName(LinkFailure cause) {
+        movedAt = Optional.of(System.nanoTime());
+        restart(cause);
+    }
+
+    /** The time since the last call of {@link #followName}; empty if there was none. */
+    Optional<Duration> sinceMove() {
+        return movedAt.map(nanos -> Duration.ofNanos(System.nanoTime() - nanos));
     }
 
     /** If the next attempt to connect is waiting for its backoff, starts it now. */

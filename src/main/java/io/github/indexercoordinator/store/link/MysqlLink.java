@@ -87,6 +87,15 @@ public final class MysqlLink {
         return address;
     }
 
+    void followName(LinkFailure cause) {
+        link.followName(cause);
+    }
+
+    /** The time since a {@link NameWatch} moved this connection to a different server; empty if it never has. */
+    public Optional<Duration> sinceMove() {
+        return link.sinceMove();
+    }
+
     /** Whether the session is open and has passed its health check. */
     public boolean isUp() {
         return link.isUp();

@@ -40,7 +40,8 @@ final class MysqlNameProbe implements NameWatch.Probe {
         return new NameWatch.Connection(
                 () -> link.peer().filter(peer -> link.isUp()),
                 marker -> link.query(select("IS_USED_LOCK(" + lock(marker) + ") IS NOT NULL"))
-                        .map(MysqlNameProbe::isTrue));
+                        .map(MysqlNameProbe::isTrue),
+                link::followName);
     }
 
     @Override

@@ -65,6 +65,13 @@ public final class MysqlReads {
         return link.use(operation);
     }
 
+    /** Reconnects, because the host name has moved to a different server. */
+    public synchronized void followName() {
+        if (link != null) {
+            link.followName(LinkFailure.unknown(address.host() + " has moved"));
+        }
+    }
+
     /** Closes the session. Never fails. */
     public synchronized Future<Void> close() {
         closed = true;

@@ -9,40 +9,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that a store's host name now resolves to a different writable server than the one to which this node is
- * connected.
+ * Makes a node's connections follow a store's host name that now resolves to a different writable server. That server
+ * may lack locks that are in use, so the store then reports a data loss.
  *
- * <p>Addresses cannot prove that, because one server can have several. If DNS no longer returns the address of an open
+ * <p>Addresses cannot prove a move, because one server can have several. If DNS no longer returns the address of an open
  * connection, a new connection therefore sets a temporary marker, and the open connections try to read it. This also
  * works through proxies, on cloned servers, and without the permission to query a server's identity.
  */
 public final class NameWatch {
     private static final Logger LOG = LoggerFactory.getLogger(NameWatch.class);
 
-    /**
-     * How many consecutive checks must pass before a move is cleared while the node is still connected to the old
-     * address. During a DNS change, lookups can alternate between the old and the new address.
-     */
-    private static final int CHECKS_UNTIL_RESOLVED = 4;
-
     private final Vertx vertx;
     private final Probe probe;
     private final List<Connection> connections;
-    private volatile Optional<Move> move = Optional.empty();
-    private int passedChecks;
-
-    /**
-     * A host name that now resolves to a different server.
-     *
-     * @param previous the address that DNS no longer returns, and to which this node is still connected
-     */
-    public record Move(String host, InetAddress previous) {}
+    private final MoveDamping damping = new MoveDamping();
 
     /** Opens temporary connections to the server that the host name currently resolves to. */
     interface Probe {
@@ -55,8 +43,14 @@ public final class NameWatch {
         <T> Future<T> withMarker(String marker, Supplier<Future<T>> read);
     }
 
-    /** @param peer empty while the connection is down, and for a Unix socket */
-    record Connection(Supplier<Optional<InetAddress>> peer, Function<String, Future<Boolean>> seesMarker) {}
+    /**
+     * @param peer empty while the connection is down, and for a Unix socket
+     * @param follow reconnects by name
+     */
+    record Connection(
+            Supplier<Optional<InetAddress>> peer,
+            Function<String, Future<Boolean>> seesMarker,
+            Consumer<LinkFailure> follow) {}
 
     private NameWatch(Vertx vertx, Probe probe, List<Connection> connections) {
         this.vertx = vertx;
@@ -92,82 +86,67 @@ public final class NameWatch {
                 links.stream().map(MysqlNameProbe::connection).toList());
     }
 
-    /** The move that the recent checks have found. May be called from any thread. */
-    public Optional<Move> move() {
-        return move;
-    }
-
     /**
-     * Checks the name once. Calls must use one context, and must not overlap. Never fails: a failed lookup or probe
-     * leaves {@link #move} as it is.
+     * Checks the name once, and returns whether any connection has followed it. Calls must use one context, and must not
+     * overlap. Never fails: a check with a failed lookup or probe does not count.
      */
-    public Future<Void> check() {
-        return findMove().transform(found -> {
-            if (found.succeeded()) {
-                update(found.result());
-            } else {
-                LOG.debug("cannot check whether the name of a lock store has moved", found.cause());
-            }
-            return Future.succeededFuture();
+    public Future<Boolean> check() {
+        return findStranded().map(this::follow).otherwise(cause -> {
+            LOG.debug("cannot check whether the name of a lock store has moved", cause);
+            return false;
         });
     }
 
-    private void update(Optional<Move> found) {
-        if (found.isPresent()) {
-            move = found;
-            passedChecks = 0;
-        } else if (move.isPresent()) {
-            passedChecks++;
-            if (passedChecks >= CHECKS_UNTIL_RESOLVED
-                    || !isConnectedTo(move.get().previous())) {
-                move = Optional.empty();
-            }
+    private boolean follow(List<OpenConnection> stranded) {
+        if (stranded.isEmpty()) {
+            damping.stayed();
+            return false;
         }
+        if (!damping.moved()) {
+            return false;
+        }
+        String move = probe.host() + " has moved from " + stranded.get(0).peer().getHostAddress()
+                + " to a different writable server";
+        LOG.warn("{}; reconnecting, as after a data loss", move);
+        stranded.forEach(open -> open.connection().follow().accept(LinkFailure.unknown(move)));
+        return true;
     }
 
-    private boolean isConnectedTo(InetAddress address) {
-        return openConnections().stream()
-                .anyMatch(connection -> connection.peer().equals(address));
-    }
+    private record OpenConnection(InetAddress peer, Connection connection) {}
 
-    private record OpenConnection(InetAddress peer, Function<String, Future<Boolean>> seesMarker) {}
-
-    private Future<Optional<Move>> findMove() {
+    /** Finds the connections that are proved to lead to a different server than the name does. */
+    private Future<List<OpenConnection>> findStranded() {
         if (openConnections().isEmpty()) {
-            return Future.succeededFuture(Optional.empty());
+            return Future.succeededFuture(List.of());
         }
         return Link.resolveAll(vertx, probe.host()).compose(answers -> {
             List<OpenConnection> outdated = openConnections().stream()
                     .filter(connection -> !answers.contains(connection.peer()))
                     .toList();
             if (outdated.isEmpty()) {
-                return Future.succeededFuture(Optional.empty());
+                return Future.succeededFuture(List.of());
             }
             String marker = UUID.randomUUID().toString();
-            return probe.withMarker(marker, () -> read(marker, outdated));
+            return probe.withMarker(marker, () -> withoutMarker(marker, outdated));
         });
     }
 
     private List<OpenConnection> openConnections() {
         return connections.stream()
                 .flatMap(connection ->
-                        connection.peer().get().map(peer -> new OpenConnection(peer, connection.seesMarker())).stream())
+                        connection.peer().get().map(peer -> new OpenConnection(peer, connection)).stream())
                 .toList();
     }
 
-    private Future<Optional<Move>> read(String marker, List<OpenConnection> outdated) {
+    private Future<List<OpenConnection>> withoutMarker(String marker, List<OpenConnection> outdated) {
         Context context = vertx.getOrCreateContext();
-        Future<Optional<Move>> found = Future.all(outdated.stream()
-                        .map(connection -> connection.seesMarker().apply(marker))
+        Future<List<OpenConnection>> found = Future.all(outdated.stream()
+                        .map(open -> open.connection().seesMarker().apply(marker))
                         .toList())
-                .map(seen -> {
-                    int first = seen.<Boolean>list().indexOf(false);
-                    if (first < 0) {
-                        return Optional.empty();
-                    }
-                    return Optional.of(
-                            new Move(probe.host(), outdated.get(first).peer()));
-                });
+                .map(seen -> IntStream.range(0, outdated.size())
+                        .filter(index -> !seen.<Boolean>resultAt(index))
+                        .mapToObj(outdated::get)
+                        .toList());
         // The connections of the local socket reply on a different Vert.x instance.
         return Future.fromCompletionStage(found.toCompletionStage(), context);
     }

@@ -6,6 +6,7 @@ import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,6 +128,15 @@ public final class RedisLink {
     /** The server's IP address in the latest connection, even if that connection is lost. Empty for a Unix socket. */
     Optional<InetAddress> peer() {
         return link.peer();
+    }
+
+    void followName(LinkFailure cause) {
+        link.followName(cause);
+    }
+
+    /** The time since a {@link NameWatch} moved this connection to a different server; empty if it never has. */
+    public Optional<Duration> sinceMove() {
+        return link.sinceMove();
     }
 
     /** Whether the connection is open and has passed its health check. */

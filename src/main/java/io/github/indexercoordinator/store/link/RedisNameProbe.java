@@ -18,7 +18,8 @@ record RedisNameProbe(Vertx vertx, RedisAddress address, String keyPrefix) imple
     NameWatch.Connection connection(RedisLink link) {
         return new NameWatch.Connection(
                 () -> link.peer().filter(peer -> link.isUp()),
-                marker -> link.send(request(Command.GET, marker)).map(Objects::nonNull));
+                marker -> link.send(request(Command.GET, marker)).map(Objects::nonNull),
+                link::followName);
     }
 
     /** @param subscription empty until it has started */
@@ -33,7 +34,8 @@ record RedisNameProbe(Vertx vertx, RedisAddress address, String keyPrefix) imple
                         .orElseThrow()
                         .link()
                         .askWhileSubscribed(request(Command.PTTL, marker))
-                        .map(remaining -> remaining >= 0));
+                        .map(remaining -> remaining >= 0),
+                cause -> subscription.get().orElseThrow().link().followName(cause));
     }
 
     @Override

@@ -128,6 +128,11 @@ public final class DatabaseTaggingStore implements LockStore {
     }
 
     @Override
+    public Duration timeSinceDataLoss() {
+        return store.timeSinceDataLoss();
+    }
+
+    @Override
     public Future<List<String>> namedSocketLocks() {
         return store.namedSocketLocks();
     }

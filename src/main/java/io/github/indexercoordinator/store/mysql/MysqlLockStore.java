@@ -17,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,6 +109,12 @@ public final class MysqlLockStore implements LockStore {
     @Override
     public String name() {
         return NAME;
+    }
+
+    @Override
+    public Duration timeSinceDataLoss() {
+        return Collections.min(
+                List.of(writes.sinceMove().orElse(FOREVER), reads.sinceMove().orElse(FOREVER)));
     }
 
     @Override

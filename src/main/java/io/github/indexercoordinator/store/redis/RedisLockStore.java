@@ -16,6 +16,7 @@ import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -72,12 +73,17 @@ public final class RedisLockStore implements LockStore {
 
     @Override
     public Duration timeSinceDataLoss() {
-        return server.sinceDataLoss().orElse(FOREVER);
+        return Collections.min(List.of(server.sinceDataLoss().orElse(FOREVER), timeSinceMove()));
     }
 
     @Override
     public Future<Duration> dataAge() {
-        return server.dataAge(reads::run);
+        return server.dataAge(reads::run).map(age -> Collections.min(List.of(age, timeSinceMove())));
+    }
+
+    private Duration timeSinceMove() {
+        return Collections.min(
+                List.of(writes.sinceMove().orElse(FOREVER), reads.sinceMove().orElse(FOREVER)));
     }
 
     @Override

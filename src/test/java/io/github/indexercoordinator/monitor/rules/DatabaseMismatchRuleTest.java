@@ -4,17 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
-import io.github.indexercoordinator.testing.ObservedFleet;
-import io.github.indexercoordinator.testing.VirtualFleet;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.InetAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class DatabaseMismatchRuleTest {
     @Test
@@ -51,15 +46,5 @@ final class DatabaseMismatchRuleTest {
         fleet.node("web2", Duration.ZERO, fleet.configuration, new JsonObject());
         fleet.node("web3", Duration.ZERO, fleet.configuration, JsonObject.of("problems", JsonArray.of(move.toJson())));
         return fleet.report().problems();
-    }
-
-    @Test
-    void movedStoreProblemIsResolvedAsRecoveredIfTheStoreIsUp(@TempDir Path folder) throws Exception {
-        VirtualFleet fleet = new VirtualFleet(folder);
-        ObservedFleet shop = new ObservedFleet(fleet, "jobs: { a: {} }");
-        Problem moved =
-                DatabaseMismatchRule.ofMovedName(fleet.store().name(), "store.test", InetAddress.getLoopbackAddress());
-
-        assertThat(shop.resolution(moved)).isEqualTo(Resolution.RECOVERED);
     }
 }

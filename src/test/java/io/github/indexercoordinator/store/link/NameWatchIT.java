@@ -16,7 +16,6 @@ import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("gate")
 final class NameWatchIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final NameWatch.Move MOVE = new NameWatch.Move(MovableName.HOST, InetAddress.getLoopbackAddress());
+    private static final int CHECKS_UNTIL_FIRST_MOVE = 3;
 
     private MovableName name;
     private Context context;
@@ -53,10 +52,17 @@ final class NameWatchIT {
         name.close();
     }
 
-    private Optional<NameWatch.Move> check(NameWatch watch) {
-        answer(Future.<Void>future(
+    private boolean check(NameWatch watch) {
+        return answer(Future.<Boolean>future(
                 done -> context.runOnContext(hop -> watch.check().onComplete(done))));
-        return watch.move();
+    }
+
+    /** Checks as often as a first move requires, and returns whether the connections have followed the name. */
+    private boolean follows(NameWatch watch) {
+        for (int i = 1; i < CHECKS_UNTIL_FIRST_MOVE; i++) {
+            assertThat(check(watch)).isFalse();
+        }
+        return check(watch);
     }
 
     private NameWatch watch(RedisProcess server) throws Exception {
@@ -80,7 +86,7 @@ final class NameWatchIT {
     }
 
     @Test
-    void differentRedisIsReportedOnceWritableUntilTheNameMovesBack() throws Exception {
+    void differentRedisIsFollowedOnceItIsWritable() throws Exception {
         try (RedisProcess old = new RedisProcess().start();
                 RedisProcess other = new RedisProcess().start()) {
             NameWatch watch = watch(old);
@@ -88,25 +94,20 @@ final class NameWatchIT {
             other.follow(old);
             name.forward(old.port(), other.port());
             name.move();
-            assertThat(check(watch)).isEmpty();
+            assertThat(follows(watch)).isFalse();
 
             other.command("REPLICAOF", "NO", "ONE");
-            assertThat(check(watch)).contains(MOVE);
+            assertThat(follows(watch)).isTrue();
             assertThat(other.command("INFO", "keyspace")).doesNotContain("db3");
-
-            name.remove();
-            for (int i = 0; i < 4; i++) {
-                assertThat(check(watch)).contains(MOVE);
-            }
-            name.moveBack();
-            assertThat(check(watch)).contains(MOVE);
-            eventually("it is resolved", () -> check(watch).isEmpty());
+            eventually(
+                    "it has reconnected", () -> other.command("CLIENT", "LIST").contains("name=test"));
+            eventually("it has left", () -> !old.command("CLIENT", "LIST").contains("name=test"));
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void nameCheckOfABusySubscriptionKeepsItConnected(boolean isDifferentServer) throws Exception {
+    void busySubscriptionIsReconnectedOnlyToADifferentServer(boolean isDifferentServer) throws Exception {
         try (RedisProcess old = new RedisProcess().start();
                 RedisProcess other = new RedisProcess().start()) {
             old.command(DocumentedRedisAcl.read());
@@ -123,13 +124,18 @@ final class NameWatchIT {
             name.forward(old.port(), isDifferentServer ? other.port() : old.port());
             name.move();
 
-            for (int i = 0; i < 5; i++) {
+            for (int i = 1; i <= CHECKS_UNTIL_FIRST_MOVE; i++) {
+                assertThat(losses.count).hasValue(0);
                 old.command("EVAL", "for i = 1, 5000 do redis.call('PUBLISH', 'indexer:trigger', 'x') end", "0");
-                assertThat(check(watch).isPresent()).isEqualTo(isDifferentServer);
+                assertThat(check(watch)).isEqualTo(isDifferentServer && i == CHECKS_UNTIL_FIRST_MOVE);
             }
 
-            assertThat(name.forwarded()).isEqualTo(5);
-            assertThat(losses.count).hasValue(0);
+            assertThat(name.forwarded()).isGreaterThanOrEqualTo(CHECKS_UNTIL_FIRST_MOVE);
+            RedisProcess current = isDifferentServer ? other : old;
+            eventually(
+                    "it is subscribed",
+                    () -> current.command("PUBSUB", "CHANNELS").contains("indexer:trigger"));
+            assertThat(losses.count).hasValue(isDifferentServer ? 1 : 0);
         }
     }
 
@@ -152,61 +158,61 @@ final class NameWatchIT {
     }
 
     @Test
-    void addressChangeIsNoLongerReportedAfterTheOldServerStops() throws Exception {
+    void flappingNameIsNotFollowed() throws Exception {
         try (RedisProcess old = new RedisProcess().start();
                 RedisProcess other = new RedisProcess().start()) {
             NameWatch watch = watch(old);
             other.command(DocumentedRedisAcl.read());
             name.forward(old.port(), other.port());
-            name.move();
-            assertThat(check(watch)).contains(MOVE);
-
-            old.kill();
-            eventually("it has reconnected", () -> name.forwarded() == 2);
-
-            assertThat(check(watch)).isEmpty();
+            for (int i = 0; i < 2 * CHECKS_UNTIL_FIRST_MOVE; i++) {
+                name.move();
+                assertThat(check(watch)).isFalse();
+                name.moveBack();
+                assertThat(check(watch)).isFalse();
+            }
+            assertThat(name.forwarded()).isGreaterThanOrEqualTo(CHECKS_UNTIL_FIRST_MOVE);
         }
     }
 
     @Test
-    void failedLookupAndSecondAddressOfTheSameRedisAreNotReported() throws Exception {
+    void failedLookupAndSecondAddressOfTheSameRedisAreNotFollowed() throws Exception {
         try (RedisProcess redis = new RedisProcess().start()) {
             NameWatch watch = watch(redis);
             name.forward(redis.port(), redis.port());
-            assertThat(check(watch)).isEmpty();
+            assertThat(follows(watch)).isFalse();
             name.remove();
-            assertThat(check(watch)).isEmpty();
+            assertThat(follows(watch)).isFalse();
 
             name.move();
-            assertThat(check(watch)).isEmpty();
-            assertThat(name.forwarded()).isOne();
+            assertThat(follows(watch)).isFalse();
+            assertThat(name.forwarded()).isEqualTo(CHECKS_UNTIL_FIRST_MOVE);
         }
     }
 
     @Test
-    void differentMysqlIsReportedOnceItIsWritable() throws Exception {
+    void differentMysqlIsFollowedOnceItIsWritable() throws Exception {
         MariadbProcess old = MariadbProcess.shared();
         try (MariadbProcess other = new MariadbProcess("--read-only").start();
                 MysqlProbe admin = new MysqlProbe(name.vertx(), other.uri("shop"))) {
             NameWatch watch = watch(old);
             name.forward(old.port(), other.port());
             name.move();
-            assertThat(check(watch)).isEmpty();
+            assertThat(follows(watch)).isFalse();
 
             admin.query("SET GLOBAL read_only = 0");
-            assertThat(check(watch)).contains(MOVE);
+            assertThat(follows(watch)).isTrue();
         }
     }
 
     @Test
-    void secondAddressOfTheSameMysqlIsNotReported() throws Exception {
+    void secondAddressOfTheSameMysqlIsNotFollowed() throws Exception {
         MariadbProcess server = MariadbProcess.shared();
         NameWatch watch = watch(server);
         name.forward(server.port(), server.port());
         name.move();
 
-        assertThat(check(watch)).isEmpty();
-        assertThat(name.forwarded()).isOne();
+        assertThat(follows(watch)).isFalse();
+        assertThat(name.forwarded()).isEqualTo(CHECKS_UNTIL_FIRST_MOVE);
     }
 
     @Test
@@ -217,7 +223,7 @@ final class NameWatchIT {
             name.forward(server.port(), aborting.port());
             name.move();
             for (int i = 0; i < 24 * 6; i++) {
-                assertThat(check(watch)).isEmpty();
+                assertThat(check(watch)).isFalse();
                 now = now.plusMinutes(10);
             }
 

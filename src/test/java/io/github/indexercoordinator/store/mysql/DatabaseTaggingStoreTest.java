@@ -36,10 +36,7 @@ final class DatabaseTaggingStoreTest {
         assertThat(store.read(PRICE).result().ledgerText()).isSameAs(first);
     }
 
-    /**
-     * {@code publishesEvents} and {@code timeSinceDataLoss} are not forwarded, because MySQL publishes no events and
-     * reports no data loss.
-     */
+    /** {@code publishesEvents} and {@code dataAge} are not forwarded, because MySQL uses their defaults. */
     @Test
     void taggingStoreForwardsCallsThatConcernNoLedger() throws Exception {
         Delegate<LockStore> inner = new Delegate<>(LockStore.class);
@@ -50,7 +47,7 @@ final class DatabaseTaggingStoreTest {
                 "readEach",
                 "write",
                 "publishesEvents",
-                "timeSinceDataLoss");
+                "dataAge");
     }
 
     @Test

@@ -4,7 +4,8 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.ConfigurationLoader;
-import io.github.indexercoordinator.monitor.rules.DatabaseMismatchRule;
+import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
@@ -15,7 +16,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,24 +27,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests commands after Redis has moved. They read the new Redis, which has no record of the local node because that
- * node is still connected to the old one.
- */
+/** Tests commands that reach Redis, which has no record of the local node because that node cannot resolve its name. */
 @Tag("gate")
-final class MovedStoreCommandsIT {
+final class LookupTimeoutCommandsIT {
     private final Vertx vertx = Vertx.vertx();
     private final HttpClient client = vertx.createHttpClient();
-    private final RedisProcess newRedis = new RedisProcess();
+    private final RedisProcess redis = new RedisProcess();
     private HttpServer node;
     private Path folder;
-    private volatile JsonObject problem;
 
     @BeforeEach
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        newRedis.start();
-        problem = DatabaseMismatchRule.ofMovedName("redis", "localhost", InetAddress.getLoopbackAddress())
+        redis.start();
+        JsonObject problem = Problem.critical(
+                        ProblemKind.STORE_DOWN,
+                        "redis",
+                        "redis is down: the DNS lookup timed out",
+                        "Check the name servers")
                 .toJson();
         node = answer(vertx.createHttpServer()
                 .requestHandler(request -> {
@@ -62,7 +62,7 @@ final class MovedStoreCommandsIT {
                 http: { port: %d, token: not-a-secret }
                 redis: { waitAfterStart: false, uris: ["redis://localhost:%d"], commandTimeout: 10s }
                 jobs: { feed: { command: "true", directory: /, schedule: "* * * * *" } }
-                """.formatted(node.actualPort(), newRedis.port()));
+                """.formatted(node.actualPort(), redis.port()));
         // Warms up the HTTP client and server. On a busy machine, loading them can exceed the 3 s that commands wait
         // for the node.
         answer(client.request(HttpMethod.GET, node.actualPort(), "127.0.0.1", "/")
@@ -72,7 +72,7 @@ final class MovedStoreCommandsIT {
     @AfterEach
     void stop() throws Exception {
         answer(vertx.close());
-        newRedis.close();
+        redis.close();
     }
 
     private String run(int exitCode, String arguments) throws Exception {
@@ -88,19 +88,7 @@ final class MovedStoreCommandsIT {
     }
 
     @Test
-    void statusReportsAMovedStoreAndDoesNotAdviseStartingANode() throws Exception {
-        assertThat(run(2, "status --check")).contains("redis has moved").doesNotContain("No node is running");
-    }
-
-    @Test
-    void doctorReportsAMovedStore() throws Exception {
-        assertThat(run(78, "doctor")).contains("redis has moved", "Stop the old server");
-    }
-
-    @Test
     void statusAndDoctorShowADnsLookupThatFailsOnlyInTheNode() throws Exception {
-        problem = problem.copy().put("kind", "store-down").put("summary", "redis is down: the DNS lookup timed out");
-
         assertThat(run(2, "status --check")).contains("DNS").doesNotContain("No node is running");
         assertThat(run(78, "doctor")).contains("DNS");
     }

@@ -12,19 +12,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Asks a node whether the host name of a lock store has moved to a different server. A command cannot read that from
- * the stores, because it connects to the new server while the node writes to the old one.
- *
- * <p>The node also reports DNS lookups that time out. A command may not notice these, because it waits longer for DNS.
+ * Asks a node whether its DNS lookups of a lock store time out. A command may not notice that, because it waits longer
+ * for DNS, and the node cannot report it through the stores.
  */
-public final class MovedStoreQuery {
+public final class LookupTimeoutQuery {
     /** A frozen node must not delay a monitoring check for long. */
     private static final long TIMEOUT_SECONDS = 3;
 
-    private MovedStoreQuery() {}
+    private LookupTimeoutQuery() {}
 
     /**
-     * Returns the node's problems about moved stores and DNS timeouts. Blocks. Empty if no store has a host name, or if
+     * Returns the node's problems about DNS timeouts. Blocks. Empty if no store has a host name, or if
      * the node does not respond.
      */
     public static List<Problem> ask(NodeTarget target, Configuration configuration) throws Exception {
@@ -35,7 +33,7 @@ public final class MovedStoreQuery {
             return loop.await(() -> new NodeClient(loop.vertx(), target, configuration.fleet())
                     .get("/api/status")
                     .timeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .map(report -> moves(new JsonFields(report)))
+                    .map(report -> lookupTimeouts(new JsonFields(report)))
                     .otherwise(List.of()));
         }
     }
@@ -48,22 +46,15 @@ public final class MovedStoreQuery {
                 .anyMatch(host -> !host.matches("[0-9.]*|.*:.*"));
     }
 
-    /**
-     * Selects the database mismatches and DNS timeouts whose subject is a store. Other mismatches have a node as their
-     * subject, and commands read those from the stores.
-     */
-    private static List<Problem> moves(JsonFields report) {
+    private static List<Problem> lookupTimeouts(JsonFields report) {
         List<String> stores = report.objects("stores").stream()
                 .map(store -> store.text("store"))
                 .toList();
         return report.objects("problems").stream()
                 .flatMap(problem -> Problem.fromJson(problem.json()).stream())
                 .filter(problem -> stores.contains(problem.subject()))
-                .filter(problem -> problem.is(ProblemKind.DATABASE_MISMATCH) || isLookupTimeout(problem))
+                .filter(problem ->
+                        problem.is(ProblemKind.STORE_DOWN) && problem.summary().contains(ResolvedHost.TIMED_OUT))
                 .toList();
-    }
-
-    private static boolean isLookupTimeout(Problem problem) {
-        return problem.is(ProblemKind.STORE_DOWN) && problem.summary().contains(ResolvedHost.TIMED_OUT);
     }
 }
