@@ -56,7 +56,7 @@ redis:
       verifyHost: true
   # Request timeout. A slower store is treated as down.
   commandTimeout: 1s
-  # true: a run needs a lease in Redis, even if MySQL is up.
+  # true: a run needs a lease in Redis, even if MySQL is up. Unless mysql.required is true, it can start without MySQL.
   required: false
   # New locks wait for one TTL after Redis has started or a replica was promoted, because locks may have been lost.
   # Set false only for tests.
@@ -83,8 +83,8 @@ redis:
 #  table: indexer_lock
 #  # Request timeout. A slower store is treated as down.
 #  commandTimeout: 2s
-#  # true: a run needs a lease in MySQL, even if Redis is up. false: no run does.
-#  # If this is not set and uri comes from env.php, only the runs of Magento's own jobs need one.
+#  # false: while MySQL is down, new runs wait in Redis, and running jobs continue, except Magento's own.
+#  # true: every trigger and run needs MySQL, even if Redis is up.
 #  required: false
 
 # The sum of heartbeat, killGrace and the longest commandTimeout of the stores must be less than ttl.
