@@ -367,6 +367,10 @@ public final class Decision {
         if (hasJobRunSince(received, ledger, locks) || (running && !terms.queuesWhenBusy())) {
             return fence; // The last run started after the trigger, or covers it under whenBusy: skip.
         }
+        if (trigger.id().isEmpty() && !locks.missingStores().isEmpty()) {
+            // Such a trigger is backdated, possibly to before a cancel that only the missing store has.
+            return nextRunAfter(locks.earliestClockMicros(), ledger);
+        }
         // Limit the arrival time to the earliest store clock, for two reasons. First, the arrival time is rounded up,
         // and a run whose fencing token is in the future would cover triggers that arrive after its start. Second, a
         // node that is starting a run for the same trigger may reach only the store whose clock is behind.

@@ -5,8 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.indexer.FallbackFleet.Node;
 import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.testing.Eventually;
+import io.github.indexercoordinator.trigger.Trigger;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +89,43 @@ final class SplitTest {
         fleet.advanceSeconds(TEN_TTLS);
 
         assertThat(fleet.runs()).containsExactly("web2");
+    }
+
+    @Test
+    void runForALaterTriggerDoesNotCarryTheIdThatRanOnTheOtherSide() {
+        split(web1, web2);
+        web2.trigger("price", "slot");
+        fleet.finish(0);
+        web1.trigger("price", "slot");
+        fleet.advanceSeconds(20);
+        triggerWithoutId(web1, "price");
+
+        heal();
+        fleet.advanceSeconds(100);
+
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly("slot", null);
+    }
+
+    @Test
+    void cancelOnTheOtherSideDoesNotDropALaterTriggerWithoutAnId() {
+        web1.trigger("stock", "blocker");
+        split(web1, web2);
+        web2.trigger("price", "cancelled");
+        Eventually.answer(new LockOperations(new LockStores(
+                        List.of(new LockStores.Member(fleet.mysql, /* required= */ false, Duration.ofSeconds(1)))))
+                .dropPending("price", "ops"));
+        fleet.advanceSeconds(2);
+        triggerWithoutId(web1, "price");
+
+        heal();
+        fleet.finish(0);
+        fleet.advanceSeconds(100);
+
+        assertThat(fleet.published("lock-won", "indexer")).containsExactly("stock", "price");
+    }
+
+    private static void triggerWithoutId(Node node, String job) {
+        node.worker(job).trigger(new Trigger(job, Optional.empty(), "test"), decision -> {});
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.Deployment;
+import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
@@ -31,7 +32,15 @@ final class ExecFailedRule implements HealthRule {
             findings.unknown(SUBJECT);
             return;
         }
+        if (deployment.get().lock().holder().filter(Holder::hasLapsed).isPresent()) {
+            findings.unknown(SUBJECT);
+        }
         deployment.get().newestFailure().ifPresent(failure -> {
+            // The deployment may be alive, with its lock in MySQL alone.
+            if (failure.outcome().equals(RunOutcome.NONE) && fleet.mysqlGrants() && fleet.lacksMysql()) {
+                findings.unknown(SUBJECT);
+                return;
+            }
             if (!failure.superseded() && failure.at().plus(SHOWN_FOR).isAfter(fleet.at())) {
                 findings.report(problem(failure));
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.e2e.Fleet;
+import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.lock.LockStores;
@@ -143,6 +144,37 @@ final class TwoStoresTest {
         running.forEach(node -> node.toMysql.locks.forget());
         pass(90);
         assertThat(resolved).map(Problem::key).contains(blocked);
+    }
+
+    @Test
+    void deploymentThatOnlyMysqlHoldsIsNotReportedAsDeadWithoutMysql() {
+        String owner = "web9:1:0000000000000009";
+        for (Node node : running) {
+            node.toMysql.locks.running(Deployment.LOCK, owner, Duration.ZERO, Duration.ofHours(1));
+            node.toRedis.locks.running(Deployment.LOCK, owner, Duration.ZERO, Duration.ofSeconds(1));
+            node.lose(node.toMysql);
+        }
+        pass(TWO_TTLS);
+
+        assertThat(opened).map(Problem::kind).doesNotContain("exec-failed");
+    }
+
+    @Test
+    void failedDeploymentIsNotResolvedByItsLapsedLock() {
+        String owner = "web9:1:0000000000000009";
+        running.forEach(
+                node -> node.toMysql.locks.running(Deployment.LOCK, owner, Duration.ZERO, Duration.ofSeconds(1)));
+        pass(TWO_TTLS);
+        for (Node node : running) {
+            String ledger = node.toMysql.locks.ledger(Deployment.LOCK);
+            Write late = new Write(
+                    List.of(Deployment.LOCK), ledger, ledger, owner, owner, Duration.ofMillis(1), Optional.empty());
+            answer(node.toMysql.locks.write(late.relyingOnRedis(true)));
+        }
+        pass(TWO_TTLS);
+
+        assertThat(opened).map(Problem::kind).contains("exec-failed");
+        assertThat(resolved).map(Problem::kind).doesNotContain("exec-failed");
     }
 
     @Test
