@@ -9,4 +9,8 @@ public final class LedgerJson {
     public static JsonObject of(Ledger ledger) {
         return new JsonObject(Copy.NONE.textOf(ledger));
     }
+
+    public static Ledger parse(String text) {
+        return Copy.of(text).ledger();
+    }
 }

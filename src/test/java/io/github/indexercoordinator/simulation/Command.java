@@ -22,6 +22,10 @@ final class Command implements GuardedProcess {
     final long startedAt;
     long endedAt = -1;
     boolean exitedNormally;
+    /** Whether the node had asked the command to stop, or had lost its lease, before it learned of the exit. */
+    boolean reportedAsCutShort;
+
+    String triggerId = "";
     final int exitCode;
     /** The local port of the command's database connection. */
     int port;
@@ -65,6 +69,10 @@ final class Command implements GuardedProcess {
 
     boolean isRunning() {
         return endedAt < 0;
+    }
+
+    boolean completed() {
+        return exitedNormally && !reportedAsCutShort;
     }
 
     boolean hasStatement() {

@@ -2,8 +2,11 @@ package io.github.indexercoordinator.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The findings of one or many schedules, each with its count and the first seeds that produced it. */
 public final class Findings {
@@ -39,8 +42,13 @@ public final class Findings {
         note(FAULT + what);
     }
 
+    /** Records a violation that the manual allows. */
+    public void exempt(Exemption exemption) {
+        note(exemption.label());
+    }
+
     /** Counts a finding, at most once for each schedule, and keeps the seed as an example. */
-    public void note(String what) {
+    private void note(String what) {
         counts.put(what, 1L);
         seeds.put(what, List.of(seed));
     }
@@ -62,13 +70,6 @@ public final class Findings {
         return counts.getOrDefault(what, 0L);
     }
 
-    public long startingWith(String prefix) {
-        return counts.keySet().stream()
-                .filter(what -> what.startsWith(prefix))
-                .mapToLong(this::of)
-                .sum();
-    }
-
     /** The first seed of each fault. */
     Map<String, Long> firstSeedsOfFaults() {
         Map<String, Long> first = new TreeMap<>();
@@ -77,15 +78,33 @@ public final class Findings {
         return first;
     }
 
-    /** The findings that must never occur, with seeds that reproduce them. Empty if there are none. */
+    /** The violations, and the exemptions that exceed their ceiling, with example seeds. Empty if there are none. */
     public List<String> faults() {
         return lines().stream().filter(line -> line.startsWith(FAULT)).toList();
     }
 
     public List<String> lines() {
-        return counts.entrySet().stream()
-                .map(found -> found.getKey() + ": " + found.getValue()
-                        + (seeds.containsKey(found.getKey()) ? ", as in seeds " + seeds.get(found.getKey()) : ""))
-                .toList();
+        Map<String, Exemption> exemptions =
+                Stream.of(Exemption.values()).collect(Collectors.toMap(Exemption::label, exemption -> exemption));
+        List<String> lines = new ArrayList<>();
+        counts.forEach((what, times) -> {
+            Exemption exemption = exemptions.get(what);
+            String line = exemption == null ? what + ": " + times : describe(exemption, times);
+            lines.add(seeds.containsKey(what) ? line + ", as in seeds " + seeds.get(what) : line);
+        });
+        return lines;
+    }
+
+    private String describe(Exemption exemption, long uses) {
+        long schedules = of("schedules");
+        String prefix = exemption.isTooFrequent(uses, schedules) ? FAULT + "too often " : "";
+        return String.format(
+                Locale.ROOT,
+                "%s%s: %d (%.2f%% of the schedules, ceiling %.1f%%)",
+                prefix,
+                exemption.label(),
+                uses,
+                100.0 * uses / schedules,
+                exemption.ceilingPercent);
     }
 }

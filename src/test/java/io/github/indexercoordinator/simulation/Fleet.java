@@ -36,16 +36,23 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redis"),
             of("redis,queue"),
             of("redis,exec,resume"),
-            of("redis,defaults"),
-            of("redis,queue,exec,defaults"),
+            of("redis,nowait"),
+            of("redis,queue,exec,nowait"),
             of("mysql"),
             of("mysql,queue"),
+            of("mysql,jump"),
+            of("mysql,queue,jump"),
             of("redis+mysql"),
             of("redis+mysql,queue"),
             of("redis+mysql!"),
             of("redis+mysql!,queue"),
             of("redis+mysql,queue,calm"),
             of("redis+mysql,exec"),
+            of("redis+mysql,queue,exec,resume"),
+            of("redis+mysql,queue,once"),
+            of("redis+mysql,queue,drain"),
+            of("redis+mysql,queue,exec,split"),
+            of("redis+mysql,queue,flap"),
             of("redis+mysql!,queue,exec,resume"),
             of("redis+mysql,queue,jump"),
             of("redis,once"),
@@ -76,7 +83,10 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
 
     /** The fleets with one scripted fault for each seed. */
     static final List<Fleet> SCRIPTED = Stream.of("redis", "mysql", "redis+mysql", "redis+mysql!", "redlock3")
-            .flatMap(stores -> Stream.of(",takeover", ",queue,once,unreachable", ",queue,maintenance")
+            .flatMap(stores -> Stream.of(
+                            ",takeover",
+                            of(stores).mysqlGrants() ? ",queue,fallback" : ",queue,once,unreachable",
+                            ",queue,maintenance")
                     .map(kind -> of(stores + kind)))
             .toList();
 
@@ -110,12 +120,25 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
 
     /** Whether each seed has one scripted fault instead of random steps. */
     boolean isScripted() {
-        return timesTakeovers() || timesMaintenance() || hasUnreachableRun();
+        return timesTakeovers() || timesMaintenance() || hasUnreachableRun() || timesFallbacks();
     }
 
     /** Whether jobs have {@code onInterrupt: fail}, except on node 0, which has an older configuration. */
     boolean atMostOnce() {
         return name.contains("once");
+    }
+
+    boolean isAtMostOnce(int node) {
+        return atMostOnce() && node > 0;
+    }
+
+    /** Whether MySQL grants the locks, and either store keeps them. */
+    boolean mysqlGrants() {
+        return redis == 1 && mysql && !required;
+    }
+
+    int quorum() {
+        return redlock() ? redis / 2 + 1 : 1;
     }
 
     /** Whether runs need a lease in an otherwise optional MySQL, as those of Magento's own jobs do. */
@@ -132,7 +155,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
         boolean dependent = followsUp() && job.equals("b");
         return new JobPolicy(
                 JobPolicy.DEFAULT.waitForChildren(),
-                atMostOnce() && node > 0 ? OnInterrupt.FAIL : OnInterrupt.REPEAT,
+                isAtMostOnce(node) ? OnInterrupt.FAIL : OnInterrupt.REPEAT,
                 atMostOnce() || followsUp() ? List.of(Duration.ofSeconds(1), Duration.ofSeconds(3)) : List.of(),
                 Duration.ZERO,
                 dependent ? List.of("a") : List.of(),
@@ -174,9 +197,9 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
         return name.contains("split");
     }
 
-    /** Whether {@code redis.waitAfterStart} is off, as it is by default. */
-    boolean defaults() {
-        return name.contains("defaults");
+    /** Whether {@code redis.waitAfterStart} is off. */
+    boolean ignoresEarlierRestarts() {
+        return name.contains("nowait");
     }
 
     /** Whether nodes drain and restart instead of crashing. */
@@ -194,9 +217,19 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
         return queue || timesTakeovers();
     }
 
-    /** Whether {@link Splits} replaces the random faults. */
+    /** Whether {@link UnreachableResults} replaces the random faults. */
     boolean hasUnreachableRun() {
         return name.contains("unreachable");
+    }
+
+    /** Whether {@link Fallbacks} replaces the random faults. */
+    boolean timesFallbacks() {
+        return name.contains("fallback");
+    }
+
+    /** Whether one run lasts throughout, while its node loses and regains each store in quick succession. */
+    boolean flaps() {
+        return name.contains("flap");
     }
 
     /** Whether {@link Maintenance} replaces the random faults. */

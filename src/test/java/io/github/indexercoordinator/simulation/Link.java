@@ -6,7 +6,11 @@ import io.github.indexercoordinator.lock.LockStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -21,17 +25,48 @@ final class Link implements LockStore {
     double losses;
     /** Whether the node's current process had connected to the server before the server last stopped. */
     boolean connectedBeforeRestart;
+    /** Whether an attempt to reconnect has failed, and none has succeeded since. */
+    boolean confirmedDown;
 
+    private long lastFailureAt = -1;
     private final World world;
     private final Node node;
     private final Server server;
     private final Tenures tenures;
+    /** By job, when the node's current process sent the last write of a race or a run that was applied. */
+    private final Map<String, Long> lastAnswered = new HashMap<>();
+    /** The jobs whose last request failed. */
+    private final Set<String> failing = new HashSet<>();
 
     Link(World world, Node node, Server server, Tenures tenures) {
         this.world = world;
         this.node = node;
         this.server = server;
         this.tenures = tenures;
+    }
+
+    void processStarted() {
+        connectedBeforeRestart = false;
+        confirmedDown = false;
+        lastAnswered.clear();
+    }
+
+    /** Whether the node's current process has stored or read the record of this run. */
+    boolean hasSeen(Command run) {
+        return !run.exec && lastAnswered.getOrDefault(run.indexer, -1L) >= run.startedAt;
+    }
+
+    boolean isResponding(String job) {
+        return !failing.contains(job);
+    }
+
+    private void completed(String job, boolean answered) {
+        if (answered) {
+            failing.remove(job);
+        } else {
+            failing.add(job);
+            lastFailureAt = world.now();
+        }
     }
 
     Server server() {
@@ -53,18 +88,48 @@ final class Link implements LockStore {
         return knowsOfRestart() ? Duration.ofMillis(server.age() / MS) : FOREVER;
     }
 
+    @Override
+    public Future<Duration> dataAge() {
+        return call(() -> Duration.ofMillis(server.dataAge() / MS));
+    }
+
+    @Override
+    public boolean isConfirmedDown() {
+        return confirmedDown;
+    }
+
+    @Override
+    public Future<Void> clearLapse(String name, Lapse seen) {
+        return call(() -> {
+                    requireWritable();
+                    server.clearLapse(name, seen);
+                    return true;
+                })
+                .mapEmpty();
+    }
+
+    private void requireWritable() {
+        if (server.readOnly) {
+            throw new IllegalStateException("read-only");
+        }
+    }
+
+    /** Whether every request that the node has completed since this time was answered. */
+    boolean hasWorkedSince(long time) {
+        return lastFailureAt < time;
+    }
+
     /**
      * Whether the node knows of the server's last restart. It detects a restart from before its first connection only
      * with {@code redis.waitAfterStart}.
      */
     boolean knowsOfRestart() {
-        return !node.fleet.defaults() || connectedBeforeRestart;
+        return !node.fleet.ignoresEarlierRestarts() || connectedBeforeRestart;
     }
 
     @Override
     public Future<View> read(List<String> names) {
-        return call(() -> server.read(names))
-                .onComplete(seen -> tenures.reached(node, names.get(0), server, seen.succeeded()));
+        return call(() -> server.read(names)).onComplete(seen -> completed(names.get(0), seen.succeeded()));
     }
 
     @Override
@@ -74,22 +139,26 @@ final class Link implements LockStore {
             node.sentLockWrite();
         }
         return call(() -> {
-                    if (server.readOnly) {
-                        throw new IllegalStateException("read-only");
-                    }
+                    requireWritable();
                     View view = server.write(write);
                     if (view.applied() && write.acquires()) {
-                        tenures.set(write.ownerToken(), server);
-                        if (world.now() - sent > Fleet.TIMEOUT) {
+                        tenures.set(write.ownerToken(), server, write.reliesOnRedis());
+                        // A node that wakes may renew before it learns that its command has exited.
+                        if (world.now() - sent > Fleet.TIMEOUT || node.frozenUntil >= sent) {
                             tenures.disturbed(write.ownerToken());
                         }
                     } else if (view.applied()) {
-                        tenures.freed(write.ownerToken(), server);
+                        tenures.freed(write.ownerToken(), server, write.newLedger());
                     }
                     return view;
                 })
                 .onComplete(written -> {
-                    tenures.reached(node, write.names().get(0), server, written.succeeded());
+                    completed(write.names().get(0), written.succeeded());
+                    if (written.succeeded()
+                            && written.result().applied()
+                            && !write.ownerToken().equals("-")) {
+                        lastAnswered.put(write.names().get(0), sent);
+                    }
                     if (write.acquires()) {
                         boolean held = written.succeeded() && written.result().applied();
                         tenures.lockWriteCompleted(write.ownerToken(), server, sent, held);

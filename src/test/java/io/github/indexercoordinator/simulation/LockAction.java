@@ -9,6 +9,7 @@ enum LockAction implements Step.Action {
     PAUSE("<node> pauses <job> for 3s"),
     REVOKE("<node> revokes the lock of <job>"),
     SCRIPT("a script takes the Redis lock <lock> for <time>"),
+    LONG_RUNS("from now on, commands on <node> take <time>"),
     SNAPSHOT("every store saves a snapshot"),
 
     KILL("<node> dies, and starts again after <time>"),

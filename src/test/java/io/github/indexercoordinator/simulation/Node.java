@@ -87,6 +87,7 @@ final class Node {
     /** The commands that this node has started as the first attempt of a run, and whose runs it has not released. */
     private final List<Command> unreleased = new ArrayList<>();
 
+    private final List<Exec> execs = new ArrayList<>();
     private Map<String, JobWorker> indexers = Map.of();
     private int life;
     private int tokens;
@@ -160,7 +161,8 @@ final class Node {
         dead = false;
         draining = false;
         life++;
-        links.forEach(link -> link.connectedBeforeRestart = false);
+        execs.clear();
+        links.forEach(Link::processStarted);
         Map<String, JobWorker> workers = new HashMap<>();
         RunResources resources = resources();
         for (String indexer : Schedule.INDEXERS) {
@@ -286,15 +288,18 @@ final class Node {
         LockTarget target = new LockTarget(
                 terms.lockNames(), "", LockTarget.LeaseTerms.of(terms), Duration.ZERO, Map.of(), List.of(0), List.of());
         Duration timeout = Duration.ofSeconds(20);
-        new Exec(
-                        new Exec.Order(target, timeout, timeout, RunInfo.exec("n" + id), resumed.isPresent()),
-                        new WorkHost(stores(), database(), timers(), clock(), world.random, task -> run(now, task)),
-                        execMemories.computeIfAbsent(now + indexer, first -> new LedgerMemory()),
-                        wallClock(),
-                        () -> resumed.orElseGet(this::token),
-                        (run, first) -> launcher.launch(target.command(run, List.of("true")), first, line -> {}))
-                .run()
-                .onComplete(ended -> world.trace("  exec %s", ended));
+        Exec exec = new Exec(
+                new Exec.Order(target, timeout, timeout, RunInfo.exec("n" + id), resumed.isPresent()),
+                new WorkHost(stores(), database(), timers(), clock(), world.random, task -> run(now, task)),
+                execMemories.computeIfAbsent(now + indexer, first -> new LedgerMemory()),
+                wallClock(),
+                () -> resumed.orElseGet(this::token),
+                (run, first) -> launcher.launch(target.command(run, List.of("true")), first, line -> {}));
+        execs.add(exec);
+        exec.run().onComplete(ended -> {
+            execs.remove(exec);
+            world.trace("  exec %s", ended);
+        });
     }
 
     private InstantSource wallClock() {
@@ -374,9 +379,13 @@ final class Node {
         List<EventPublisher> all = new ArrayList<>();
         all.add((event, publishedByStore) -> {
             if (event instanceof CoordinatorEvent.Skipped skipped && skipped.reason() == SkipReason.GIVEN_UP) {
-                checker.excuse(skipped.indexerId());
+                checker.givenUp(skipped.indexerId());
             } else if (event instanceof CoordinatorEvent.Released released) {
                 checker.policies.released(released);
+                checker.commands()
+                        .filter(run -> run.token.equals(released.run().ownerToken()))
+                        .forEach(run ->
+                                run.reportedAsCutShort = released.outcome().isCutShort());
                 unreleased.removeIf(run -> run.token.equals(released.run().ownerToken()));
             }
         });
@@ -389,7 +398,7 @@ final class Node {
                 .map(link -> new LockStores.Member(
                         link, fleet.required() && !link.publishesEvents(), Duration.ofMillis(Fleet.TIMEOUT / MS)))
                 .toList();
-        return new LockStores(members, fleet.redlock() ? members.size() / 2 + 1 : 1);
+        return new LockStores(members, fleet.quorum());
     }
 
     BootClock clock() {
@@ -427,11 +436,9 @@ final class Node {
                 Long.parseLong(environment.getOrDefault("INDEXER_FENCE", "0")),
                 command.streams() == GuardedCommand.Streams.INHERITED,
                 first);
+        started.triggerId = environment.getOrDefault("INDEXER_TRIGGER_ID", "");
         checker.started(started);
         started.port = (int) checker.commands().count();
-        if (!started.exec) {
-            checker.policies.started(started, environment.getOrDefault("INDEXER_TRIGGER_ID", ""));
-        }
         if (!started.exec && "1".equals(environment.get("INDEXER_ATTEMPT"))) {
             unreleased.add(started);
         }
@@ -448,10 +455,15 @@ final class Node {
      * Drops the subscription now. Reconnect attempts start at {@code time} and repeat until the server is reachable.
      */
     void reconnectAt(Server server, long time) {
-        run(life, () -> indexers.values().forEach(worker -> worker.onStoreDown()));
+        run(life, this::storeDown);
         subscribed.remove(server);
         int attempt = subscriptions.merge(server, 1, Integer::sum);
         after(time - world.now(), () -> subscribe(server, attempt));
+    }
+
+    private void storeDown() {
+        indexers.values().forEach(JobWorker::onStoreDown);
+        execs.forEach(Exec::renewNow);
     }
 
     Link link(Server server) {
@@ -470,9 +482,16 @@ final class Node {
             return;
         }
         if (link(server).cut() || !server.isResponding()) {
+            if (!link(server).confirmedDown) {
+                world.trace("  n%d finds %s down", id, server.name);
+                link(server).confirmedDown = true;
+                storeDown();
+            }
             after(200 * MS, () -> subscribe(server, attempt));
             return;
         }
+        link(server).confirmedDown = false;
+        execs.forEach(Exec::renewNow);
         subscribed.add(server);
         deliver(server, () -> indexers.values().forEach(worker -> worker.onReconnected(server.name)));
     }
@@ -510,10 +529,16 @@ final class Node {
     void trigger(SentTrigger asked, boolean broadcast) {
         Trigger trigger = new Trigger(asked.indexer, Optional.ofNullable(asked.id), "test", broadcast);
         asked.deliveries++;
+        long receivedAt = world.now();
         indexer(asked.indexer).trigger(trigger, decision -> {
-            asked.answered(id, decision);
+            world.trace(
+                    "  n%d answers %s: %s %s",
+                    id, asked.indexer, decision.getString("event"), decision.getString("reason", ""));
+            asked.answered(this, decision);
             if (SkipReason.DUPLICATE.label().equals(decision.getString("reason"))) {
-                checker.calledDuplicate(asked);
+                checker.triggers.calledDuplicate(asked);
+            } else if (SkipReason.UNAVAILABLE.label().equals(decision.getString("reason"))) {
+                checker.triggers.refused(asked, this, receivedAt);
             }
         });
     }

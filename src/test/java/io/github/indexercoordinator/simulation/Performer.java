@@ -1,7 +1,5 @@
 package io.github.indexercoordinator.simulation;
 
-import static io.github.indexercoordinator.simulation.World.MS;
-
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockOperations.Revocation;
 import io.github.indexercoordinator.lock.LockStore.LockEvent;
@@ -30,8 +28,6 @@ final class Performer {
         this.servers = servers;
         this.nodes = nodes;
         this.checker = checker;
-        // Also excuses triggers of the next 100 ms, because nodes can backdate them to before the revocation.
-        servers.forEach(server -> server.onRevocation = job -> world.after(100 * MS, () -> checker.excuse(job)));
     }
 
     void perform(Step step) {
@@ -46,6 +42,7 @@ final class Performer {
             case PAUSE -> pause(node(step), step.text(1));
             case REVOKE -> revoke(node(step), step.text(1));
             case SCRIPT -> Schedule.script(servers.get(0), step.text(0), step.time(1));
+            case LONG_RUNS -> node(step).runLength = step.time(1);
             case SNAPSHOT -> servers.forEach(Server::keepSnapshot);
             case KILL -> node(step).dieFor(step.time(1));
             case DRAIN -> node(step).drain(step.time(1));
@@ -76,8 +73,11 @@ final class Performer {
                 server(step).forget(step.text(2).equals(LockAction.EVERYTHING));
             }
             case FLUSH -> {
-                server(step).flushedAt = world.now();
-                server(step).forget(step.text(1).equals(LockAction.EVERYTHING));
+                Server server = server(step);
+                boolean all = step.text(1).equals(LockAction.EVERYTHING);
+                checker.beforeFlush(server, all ? -Fleet.TTL : server.snapshotAt, nodes);
+                server.flushedAt = world.now();
+                server.forget(all);
             }
             case SET_CLOCK -> server(step).setClock(step.time(1));
         }
@@ -106,8 +106,8 @@ final class Performer {
 
     private void trigger(String job, String id, String receiver) {
         SentTrigger trigger = id.equals(LockAction.NO_ID)
-                ? checker.triggerSent(new SentTrigger(job, null))
-                : triggersById.computeIfAbsent(id, first -> checker.triggerSent(new SentTrigger(job, id)));
+                ? checker.triggers.sent(new SentTrigger(job, null))
+                : triggersById.computeIfAbsent(id, first -> checker.triggers.sent(new SentTrigger(job, id)));
         if (receiver.equals(LockAction.ALL_NODES)) {
             servers.stream()
                     .filter(server -> server.publishesEvents && server.isResponding())
@@ -120,9 +120,7 @@ final class Performer {
 
     private void cut(Node node, Server server, long time) {
         node.link(server).cutUntil = world.now() + time;
-        if (server.publishesEvents) {
-            node.unsubscribed(server);
-        }
+        node.unsubscribed(server);
     }
 
     private void restart(Server server, long time) {
@@ -132,8 +130,8 @@ final class Performer {
         server.downUntil = end(time);
         if (server.publishesEvents) {
             server.startedAt = server.downUntil;
-            nodes.forEach(node -> node.unsubscribed(server));
         }
+        nodes.forEach(node -> node.unsubscribed(server));
     }
 
     private void pause(Node node, String job) {
@@ -159,7 +157,6 @@ final class Performer {
                 .onSuccess(revocation -> {
                     if (revocation instanceof Revocation.Revoked) {
                         world.trace("REVOKED %s", owner);
-                        checker.revoked(owner);
                     } else if (revocation instanceof Revocation.Unconfirmed unconfirmed) {
                         world.commandFailed("release " + job, unconfirmed.explanation());
                     }

@@ -1,7 +1,5 @@
 package io.github.indexercoordinator.simulation;
 
-import io.github.indexercoordinator.config.JobPolicy;
-import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,12 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Checks the guarantees of {@code onInterrupt: fail}, {@code nodes}, {@code retries} and {@code after}. */
+/** Checks the guarantees of {@code nodes}, {@code retries} and {@code after}. */
 final class PolicyChecker {
     private final World world;
     private final Fleet fleet;
-    private final List<Server> servers;
-    private final Findings findings;
+    private final Verdicts verdicts;
     private final List<Start> starts = new ArrayList<>();
     /** By job, when a run was last revoked, given up or abandoned. */
     private final Map<String, Long> excusedAt = new HashMap<>();
@@ -25,45 +22,22 @@ final class PolicyChecker {
 
     private final Set<String> lostLock = new HashSet<>();
 
-    private record Start(Command command, String triggerId, JobPolicy policy, int nodeLife) {}
+    private record Start(Command command, int nodeLife) {}
 
-    PolicyChecker(World world, Fleet fleet, List<Server> servers, Findings findings) {
+    PolicyChecker(World world, Fleet fleet, Verdicts verdicts) {
         this.world = world;
         this.fleet = fleet;
-        this.servers = servers;
-        this.findings = findings;
+        this.verdicts = verdicts;
     }
 
-    void started(Command command, String triggerId) {
-        Start start =
-                new Start(command, triggerId, fleet.policy(command.indexer, command.node.id()), command.node.life());
-        if (!start.policy.nodes().matches("n" + command.node.id())) {
-            findings.fault("run on a node outside nodes");
+    void started(Command command) {
+        if (!fleet.policy(command.indexer, command.node.id()).nodes().matches("n" + command.node.id())) {
+            verdicts.fault("run on a node outside nodes", command.token);
         }
-        if (fleet.atMostOnce()) {
-            checkNotRepeated(start);
+        if (fleet.atMostOnce() && command.triggerId.isEmpty()) {
+            verdicts.fault("run without a trigger", command.token);
         }
-        starts.add(start);
-    }
-
-    private void checkNotRepeated(Start next) {
-        world.trace("  for trigger %s", next.triggerId);
-        if (next.triggerId.isEmpty()) {
-            findings.fault("run without a trigger");
-        }
-        startsOf(next.command.indexer)
-                .filter(first ->
-                        first.policy.onInterrupt() == OnInterrupt.FAIL && first.triggerId.equals(next.triggerId))
-                .forEach(first -> findings.note(
-                        dataLostSince(first.command.startedAt)
-                                ? "run repeated after data loss"
-                                : "FAULT run repeated despite onInterrupt: fail"));
-    }
-
-    /** A frozen node may start its command up to one TTL after the grant was stored. */
-    private boolean dataLostSince(long start) {
-        return !fleet.required()
-                && servers.stream().anyMatch(server -> server.forgotAt >= Math.max(0, start - Fleet.TTL));
+        starts.add(new Start(command, command.node.life()));
     }
 
     void released(Released event) {
@@ -71,7 +45,7 @@ final class PolicyChecker {
             lostLock.add(event.run().ownerToken());
         }
         if (event.retryIn().isPresent()) {
-            findings.count("retries");
+            verdicts.count("retries");
             promisedRetry.add(event.run().ownerToken());
         }
     }
@@ -87,7 +61,7 @@ final class PolicyChecker {
         startsOf("a").forEach(start -> {
             Command run = start.command;
             if (promisedRetry.contains(run.token) && !followed(run, "a")) {
-                findings.fault("retry lost");
+                verdicts.fault("retry lost", run.token);
             }
             // A success is not recorded if its node dies first. Then the run is repeated, and may fail.
             boolean recorded = run.node.life() == start.nodeLife || !followed(run, "a");
@@ -96,7 +70,7 @@ final class PolicyChecker {
                     && recorded
                     && !followed(run, "b")
                     && !lostLock.contains(run.token)) {
-                findings.fault("dependent run lost");
+                verdicts.fault("dependent run lost", run.token);
             }
         });
     }

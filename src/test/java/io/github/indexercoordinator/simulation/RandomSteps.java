@@ -21,6 +21,10 @@ final class RandomSteps {
     }
 
     private List<Step> choose() {
+        if (fleet.flaps()) {
+            flap();
+            return steps;
+        }
         for (int i = dice.below(12); i >= 0; i--) {
             triggers(i);
         }
@@ -31,6 +35,29 @@ final class RandomSteps {
             add(LockAction.SNAPSHOT, Fleet.SPAN / 3);
         }
         return steps;
+    }
+
+    /**
+     * Keeps one run going while its node mostly reaches only one store, and while the other nodes wait for the lock
+     * with slow connections. The rules for a lapsed lock depend on the order of messages in these moments.
+     */
+    private void flap() {
+        String holder = fleet.nodeNames().get(0);
+        add(LockAction.LONG_RUNS, 0, holder, Fleet.SPAN / 2);
+        add(LockAction.TRIGGER, Fleet.TTL / 2, "a", "t0", holder);
+        add(LockAction.TRIGGER, Fleet.TTL, "b", "t1", LockAction.ALL_NODES);
+        for (long at = Fleet.TTL; at < Fleet.SPAN * 2 / 3; at += dice.upTo(Fleet.TTL / 2)) {
+            String store = dice.anyOf(fleet.storeNames());
+            long time = dice.upTo(dice.chance(0.5) ? Fleet.HEARTBEAT : 2 * Fleet.TTL);
+            switch (dice.below(8)) {
+                case 0, 1, 2 -> add(LockAction.CUT, at, holder, store, time);
+                case 3 -> add(LockAction.CUT, at, anyNode(), store, time);
+                case 4 -> add(LockAction.DELAYS, at, holder, dice.upTo(2 * Fleet.TTL), store, time / 4);
+                case 5 -> add(LockAction.DELAYS, at, anyNode(), dice.upTo(Fleet.TIMEOUT), store, time);
+                case 6 -> add(LockAction.FREEZE_AT_REQUEST, at, anyNode(), time);
+                default -> flush(at, store);
+            }
+        }
     }
 
     private void sometimes(int most, Runnable choice) {
@@ -96,8 +123,8 @@ final class RandomSteps {
         long time = dice.upTo(dice.chance(0.5) ? 1500 * MS : 2 * Fleet.TTL);
         if (fleet.stalls()) {
             add(LockAction.FREEZE_AT_LOCK_WRITE, at, anyNode(), time);
-        } else if (fleet.splits()) {
-            split(at, time);
+        } else if (fleet.splits() || (fleet.mysqlGrants() && dice.chance(0.15))) {
+            partition(at, time);
         } else if (fleet.flushes()) {
             flush(at, dice.anyOf(fleet.storeNames()));
         } else {
@@ -127,7 +154,27 @@ final class RandomSteps {
         }
     }
 
-    /** Leaves each node with one store. */
+    /** Divides the network, and sends work into the gap, because random timing rarely does. */
+    private void partition(long at, long time) {
+        if (dice.chance(0.7)) {
+            split(at, time);
+        } else {
+            staggeredReturn(at, time);
+        }
+        String job = dice.anyOf(Schedule.INDEXERS);
+        if (dice.chance(0.3)) {
+            String id = "p" + steps.size();
+            fleet.nodeNames().forEach(node -> add(LockAction.TRIGGER, at + dice.upTo(time), job, id, node));
+        }
+        if (dice.chance(0.2)) {
+            add(LockAction.KILL, at + dice.upTo(time / 2), anyNode(), dice.upTo(time / 2));
+        }
+        if (fleet.execs() && dice.chance(0.2)) {
+            add(LockAction.EXEC, at + dice.upTo(time), anyNode(), job);
+        }
+    }
+
+    /** Leaves each node with one store. Which one differs from split to split. */
     private void split(long at, long time) {
         List<String> stores = fleet.storeNames();
         int kept = dice.below(stores.size());
@@ -141,6 +188,13 @@ final class RandomSteps {
         }
     }
 
+    /** An outage of all stores, after which each node reconnects to them in its own order. */
+    private void staggeredReturn(long at, long time) {
+        for (String node : fleet.nodeNames()) {
+            fleet.storeNames().forEach(store -> add(LockAction.CUT, at, node, store, dice.upTo(time)));
+        }
+    }
+
     private void restart(long at, String store, long time) {
         if (isRedis(store) && dice.chance(0.5)) {
             add(LockAction.LOSSY_RESTART, at, store, time, lostData());
@@ -148,7 +202,7 @@ final class RandomSteps {
             add(LockAction.OUTAGE, at, store, time);
         }
         // Simulates a reboot of a host that runs both Redis and a node, which random faults rarely produce.
-        if (fleet.defaults() && dice.chance(0.5)) {
+        if (fleet.ignoresEarlierRestarts() && dice.chance(0.5)) {
             add(LockAction.KILL, at, fleet.nodeNames().get(0), time + dice.upTo(500 * MS));
         }
     }

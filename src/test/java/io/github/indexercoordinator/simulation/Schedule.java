@@ -30,10 +30,10 @@ final class Schedule {
         this.world = world;
         for (String name : fleet.storeNames()) {
             int place = servers.size();
-            servers.add(new Server(name, world, INDEXERS, event -> published(place, event)));
+            servers.add(new Server(name, fleet, world, INDEXERS, event -> published(place, event)));
         }
         Tenures tenures = new Tenures(world);
-        checker = new Checker(world, fleet, servers, tenures, findings);
+        checker = new Checker(world, fleet, servers, tenures, new Verdicts(world, findings));
         for (int i = 0; i < fleet.nodes(); i++) {
             nodes.add(new Node(i, world, fleet, servers, tenures, checker));
         }
@@ -54,8 +54,10 @@ final class Schedule {
             new Takeovers(world, servers, nodes, checker, findings).run();
         } else if (fleet.timesMaintenance()) {
             new Maintenance(world, nodes, checker, findings).run();
+        } else if (fleet.timesFallbacks()) {
+            new Fallbacks(world, servers, nodes, checker, findings).run();
         } else if (fleet.hasUnreachableRun()) {
-            new Splits(world, servers, nodes, checker, findings).run();
+            new UnreachableResults(world, servers, nodes, checker, findings).run();
         } else {
             world.play(plan, new Performer(world, fleet, servers, nodes, checker)::perform);
             world.run(Fleet.SPAN + HEALING);

@@ -9,41 +9,57 @@ import org.jspecify.annotations.Nullable;
 final class SentTrigger {
     final String indexer;
     final @Nullable String id;
-    final List<String> answers = new ArrayList<>();
     long at;
-    /** The largest difference between the stores' clocks when the trigger was sent, in µs. */
-    long clockSpread;
-    /** Whether a node has responded that a future or current run covers the trigger. */
-    boolean accepted;
-    /** Whether the trigger needs no run, for example because of a pause, a revocation or another program's lock. */
-    boolean excused;
-
-    boolean revokedRunHeldLock;
+    /** Whether the trigger's run has died so often that it is not repeated. */
+    boolean givenUp;
     /** How many copies the nodes have received. */
     int deliveries;
+
+    private final List<String> answers = new ArrayList<>();
+    private final List<Acceptance> acceptances = new ArrayList<>();
+
+    /**
+     * A node's response that a future or current run covers the trigger.
+     *
+     * @param stores those that had responded to the node's last request
+     */
+    private record Acceptance(Node node, int life, List<Server> stores) {}
 
     SentTrigger(String indexer, @Nullable String id) {
         this.indexer = indexer;
         this.id = id;
     }
 
-    void answered(int node, JsonObject decision) {
+    void answered(Node node, JsonObject decision) {
         String reason = decision.getString("reason", "");
         String event = decision.getString("event");
-        answers.add("n" + node + " " + event + " " + reason);
-        if (!event.equals("skipped")) {
-            accepted = true;
-            return;
+        answers.add("n" + node.id() + " " + event + " " + reason);
+        boolean isHeldByNode = reason.equals("held") && decision.getValue("holder") != null;
+        if (!event.equals("skipped") || isHeldByNode || reason.equals("duplicate")) {
+            List<Server> stores = node.links.stream()
+                    .filter(link -> link.isResponding(indexer))
+                    .map(Link::server)
+                    .toList();
+            acceptances.add(new Acceptance(node, node.life(), stores));
         }
-        switch (reason) {
-            case "held" -> {
-                boolean externalHolder = decision.getValue("holder") == null;
-                accepted |= !externalHolder;
-                excused |= externalHolder && !accepted;
-            }
-            case "duplicate" -> accepted = true;
-            case "paused", "given-up" -> excused = true;
-            default -> {}
-        }
+    }
+
+    boolean isAccepted() {
+        return !acceptances.isEmpty();
+    }
+
+    boolean mayBeStoredIn(Server server) {
+        return acceptances.stream().anyMatch(accepted -> accepted.stores().contains(server));
+    }
+
+    /** Whether a node that has accepted the trigger has been running ever since. */
+    boolean isRemembered() {
+        return acceptances.stream()
+                .anyMatch(accepted -> !accepted.node().dead && accepted.node().life() == accepted.life());
+    }
+
+    @Override
+    public String toString() {
+        return "trigger %s of %s at %.3f %s".formatted(id, indexer, at / 1e6, answers);
     }
 }

@@ -2,6 +2,9 @@ package io.github.indexercoordinator.simulation;
 
 import static io.github.indexercoordinator.simulation.World.MS;
 
+import io.github.indexercoordinator.lock.AbandonedRun;
+import io.github.indexercoordinator.lock.LedgerJson;
+import io.github.indexercoordinator.lock.LockStore.Lapse;
 import io.github.indexercoordinator.lock.LockStore.LockEvent;
 import io.github.indexercoordinator.lock.LockStore.View;
 import io.github.indexercoordinator.lock.LockStore.Write;
@@ -35,6 +38,10 @@ final class Server {
     long flushedAt = -1;
 
     long jumpedAt = -1;
+    long setForwardAt = -1;
+    long snapshotAt = -Fleet.TTL;
+    /** The events that were published again after the server had lost its record of them. */
+    final Set<String> repeatedAfterLoss = new HashSet<>();
     /** How often each run event was published, by event name and owner token. */
     final Map<String, Integer> publishCounts = new HashMap<>();
 
@@ -42,23 +49,25 @@ final class Server {
     private final Map<String, String> identities = new HashMap<>();
     /** Tokens whose events disagree on the fence or the trigger id. */
     final Set<String> contradicted = new HashSet<>();
-    /** Receives the job whenever this server applies a revocation. */
-    Consumer<String> onRevocation = job -> {};
-    /** Receives the job and the settled fencing token whenever this server stores an abandoned run. */
-    BiConsumer<String, Long> onAbandoned = (job, fence) -> {};
+    /** Receives the job and the owner token whenever this server applies a revocation. */
+    BiConsumer<String, String> onRevocation = (job, token) -> {};
+    /** Receives the job and the run's id whenever this server stores an abandoned run. */
+    BiConsumer<String, String> onAbandoned = (job, runId) -> {};
 
     private final World world;
     private final List<String> indexers;
     private final Consumer<LockEvent> subscribers;
     private final Deque<String> recentEvents = new ArrayDeque<>();
+    private final Set<String> lostEvents = new HashSet<>();
     private final double rate;
     private long offset;
-    private MemoryLockStore memory = new MemoryLockStore(this::clock);
+    private MemoryLockStore memory;
     private Map<String, String> snapshot = Map.of();
 
-    Server(String name, World world, List<String> indexers, Consumer<LockEvent> subscribers) {
+    Server(String name, Fleet fleet, World world, List<String> indexers, Consumer<LockEvent> subscribers) {
         this.name = name;
         publishesEvents = name.startsWith("redis");
+        memory = new MemoryLockStore(this::clock, fleet.mysqlGrants() && !publishesEvents);
         this.world = world;
         this.indexers = indexers;
         this.subscribers = subscribers;
@@ -80,9 +89,22 @@ final class Server {
         return startedAt < 0 ? Long.MAX_VALUE / MS : world.now() - startedAt;
     }
 
+    /** For how long the server has certainly kept all of its locks, in µs. */
+    long dataAge() {
+        return forgotAt < 0 ? age() : Math.min(age(), world.now() - forgotAt);
+    }
+
+    void clearLapse(String lock, Lapse seen) {
+        world.trace("      clear the lapse of %s in %s", lock, name);
+        var unused = memory.clearLapse(lock, seen);
+    }
+
     void setClock(long by) {
         offset += by;
         jumpedAt = world.now();
+        if (by > 0) {
+            setForwardAt = world.now();
+        }
     }
 
     View read(List<String> names) {
@@ -91,11 +113,15 @@ final class Server {
 
     View write(Write write) {
         View view = memory.write(write).result();
-        if (view.applied() && write.newLedger().contains("onInterrupt: fail")) {
-            onAbandoned.accept(write.names().get(0), new JsonObject(write.newLedger()).getLong("settled", 0L));
+        if (view.applied() && !write.newLedger().equals(write.expectedLedger())) {
+            world.trace("      ledger of %s in %s: %s", write.names().get(0), name, write.newLedger());
+            if (write.newLedger().contains("\"abandoned\"")) {
+                AbandonedRun.newest(LedgerJson.parse(write.newLedger()))
+                        .ifPresent(run -> onAbandoned.accept(write.names().get(0), run.runId()));
+            }
         }
         if (view.applied() && OwnerToken.revoked(write.newOwner())) {
-            onRevocation.accept(write.names().get(0));
+            onRevocation.accept(write.names().get(0), write.ownerToken());
         }
         if (view.applied() && publishesEvents) {
             write.event().ifPresent(this::publish);
@@ -112,6 +138,9 @@ final class Server {
         if (recentEvents.contains(key)
                 || (event.onlyAfterLockWon() && !recentEvents.contains("lock-won " + event.ownerToken()))) {
             return;
+        }
+        if (lostEvents.contains(key)) {
+            repeatedAfterLoss.add(key);
         }
         recentEvents.addFirst(key);
         if (recentEvents.size() > REMEMBERED) {
@@ -139,11 +168,13 @@ final class Server {
         Map<String, String> ledgers = new HashMap<>();
         indexers.forEach(indexer -> ledgers.put(indexer, read(List.of(indexer)).ledgerText()));
         snapshot = ledgers;
+        snapshotAt = world.now();
     }
 
     /** Loses all data, or reverts to the ledgers of the last snapshot if {@code all} is false. */
     void forget(boolean all) {
         forgotAt = world.now();
+        lostEvents.addAll(recentEvents);
         recentEvents.clear();
         memory = new MemoryLockStore(this::clock);
         if (!all) {

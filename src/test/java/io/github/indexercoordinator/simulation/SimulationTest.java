@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,11 +18,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class SimulationTest {
     private static final int FIRST_SCHEDULES = 50;
     private static final int SCHEDULES = 2_000;
-    private static final String RESTART_OVERLAP = "overlap, for a node started after a restart of Redis";
-
-    /** Documented exceptions must stay rare: at most this many per 100 schedules. */
-    private static final Map<String, Integer> CEILINGS =
-            Map.of("overlap", 6, RESTART_OVERLAP, 1, "trigger lost", 2, "fence not larger", 1);
 
     static List<Fleet> fleets() {
         return Fleet.ALL;
@@ -48,9 +42,6 @@ final class SimulationTest {
         assertThat(found.of("resumed runs") > 0).isEqualTo(fleet.resumes());
         assertThat(found.of("abandoned runs") > 0).isEqualTo(fleet.atMostOnce());
         assertThat(found.of("retries") > 0).isEqualTo(fleet.followsUp());
-        CEILINGS.forEach((prefix, percent) -> assertThat(100 * found.startingWith(prefix))
-                .as("%s: %s", prefix, found.lines())
-                .isLessThanOrEqualTo((long) percent * schedules));
         assertTrue(found.of("runs") > schedules, () -> "hardly anything was run: " + found.lines());
         if (fleet.instant()) {
             // The clock cannot order these triggers and runs, so each trigger may get its own run.

@@ -1,19 +1,16 @@
 package io.github.indexercoordinator.simulation;
 
+import io.github.indexercoordinator.lock.LedgerJson;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
 /** Tracks each run's locks and leases in each server, to distinguish an expected overlap from a faulty one. */
 final class Tenures {
     private final World world;
     private final Map<String, Tenure> tenures = new HashMap<>();
-    /** By node and job, the servers that did not respond to the latest request. */
-    private final Map<String, Set<Server>> unreachable = new HashMap<>();
-
-    /** When a request last failed, by node, job and server. */
-    private final Map<String, Long> lastFailure = new HashMap<>();
+    private final Map<String, Command> commands = new HashMap<>();
+    /** When a server last stored each token's locks. */
+    private final Map<String, Long> lastSet = new HashMap<>();
     /** When a write that takes a token's locks last failed, was refused, or arrived or was answered late. */
     private final Map<String, Long> lastDisturbance = new HashMap<>();
 
@@ -22,21 +19,33 @@ final class Tenures {
         private long renewed = Long.MIN_VALUE / 2;
         private long set = Long.MIN_VALUE / 2;
         private long freed = Long.MAX_VALUE;
-        private boolean missedAtGrant;
+        private boolean hasResult;
+        private boolean reliesOnRedis;
     }
 
     Tenures(World world) {
         this.world = world;
     }
 
-    void reached(Node node, String indexer, Server server, boolean answered) {
-        Set<Server> missing = unreachable.computeIfAbsent(node.id() + " " + indexer, first -> new HashSet<>());
-        if (answered) {
-            missing.remove(server);
-        } else {
-            missing.add(server);
-            lastFailure.put(node.id() + " " + indexer + " " + server.name, world.now());
-        }
+    void started(Command command) {
+        commands.put(command.token, command);
+    }
+
+    /** When the token's command started or, if it never did, when its locks were last stored. */
+    long startOf(String token) {
+        Command command = commands.get(token);
+        return command == null ? lastSet.getOrDefault(token, -1L) : command.startedAt;
+    }
+
+    boolean isOfExec(String token) {
+        return commands.containsKey(token) && commands.get(token).exec;
+    }
+
+    String tokenOf(String runId) {
+        return lastSet.keySet().stream()
+                .filter(token -> token.endsWith(runId))
+                .findFirst()
+                .orElseThrow();
     }
 
     private Tenure of(String token, Server server) {
@@ -62,20 +71,18 @@ final class Tenures {
         return lastDisturbance.getOrDefault(token, 0L);
     }
 
-    /**
-     * Records whether the run's node failed to reach the server while it acquired the locks. Acquiring them takes up to
-     * three timeouts: one read and two rounds of writes.
-     */
-    void granted(Command run, Server server) {
-        String caller = run.node.id() + " " + run.indexer;
-        long failedAt = lastFailure.getOrDefault(caller + " " + server.name, Long.MIN_VALUE);
-        of(run.token, server).missedAtGrant = failedAt >= world.now() - 3 * Fleet.TIMEOUT
-                || unreachable.getOrDefault(caller, Set.of()).contains(server);
+    /** What the last lock write that the server applied has said. */
+    boolean reliesOnRedis(Command run, Server server) {
+        return of(run.token, server).reliesOnRedis;
     }
 
-    /** Whether the server stored this run and has not lost data since. */
-    boolean remembers(Command run, Server server) {
-        return of(run.token, server).renewed > server.forgotAt;
+    boolean wasStored(Command run, Server server) {
+        return of(run.token, server).renewed >= 0;
+    }
+
+    /** Whether the server stored the run's result while the run still had a lease. */
+    boolean hasResult(Command run, Server server) {
+        return of(run.token, server).hasResult;
     }
 
     /** Whether the server's clock was set after it last stored this token's locks. */
@@ -84,14 +91,20 @@ final class Tenures {
     }
 
     /** Records that a server has stored a lock, even if the request has already timed out. */
-    void set(String token, Server server) {
+    void set(String token, Server server, boolean reliesOnRedis) {
         Tenure tenure = of(token, server);
+        tenure.reliesOnRedis = reliesOnRedis;
         tenure.set = world.now();
         tenure.freed = Long.MAX_VALUE;
+        lastSet.put(token, world.now());
     }
 
-    void freed(String token, Server server) {
+    void freed(String token, Server server, String ledger) {
         Tenure tenure = of(token, server);
+        Command run = commands.get(token);
+        if (run != null && !run.isRunning() && !tenure.hasResult && holds(run, server)) {
+            tenure.hasResult = LedgerJson.parse(ledger).settledFence() >= run.fence;
+        }
         tenure.freed = Math.min(tenure.freed, world.now());
     }
 
@@ -100,27 +113,14 @@ final class Tenures {
         return of(run.token, server).renewed + Fleet.TTL * 99 / 100 > world.now();
     }
 
-    /**
-     * Whether the run had a lease in the server and that lease has expired. A frozen node's leases expire at different
-     * times.
-     */
-    boolean leaseExpired(Command run, Server server) {
-        return of(run.token, server).renewed >= 0 && !holds(run, server);
-    }
-
-    /** Whether the run was granted without an answer from the server. */
-    boolean missed(Command run, Server server) {
-        return of(run.token, server).missedAtGrant;
-    }
-
     /** Whether the moment is at or after the run's last renewal in the server. */
     boolean notRenewedSince(Command run, Server server, long moment) {
         return moment >= of(run.token, server).renewed;
     }
 
     /** Whether the server stored the run's lock at the given moment. */
-    boolean wasStoredAt(Command run, Server server, long moment) {
-        Tenure tenure = of(run.token, server);
+    boolean wasStoredAt(String token, Server server, long moment) {
+        Tenure tenure = of(token, server);
         return tenure.set + Fleet.TTL > moment && tenure.freed >= moment;
     }
 }

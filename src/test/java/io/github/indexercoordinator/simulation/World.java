@@ -72,6 +72,12 @@ public final class World {
         }
     }
 
+    /** Runs for exactly this long. */
+    void pass(long time) {
+        after(time, () -> {});
+        run(now + time);
+    }
+
     public long upTo(long most) {
         return most <= 0 ? 0 : (long) (random.nextDouble() * most);
     }

@@ -26,7 +26,6 @@ final class Connection implements LockStore, RecordStore {
     private final Store store;
     private final Host host;
     private final Role role;
-    private long restartSeenAt = -1;
     private boolean probed;
 
     enum Role {
@@ -43,19 +42,24 @@ final class Connection implements LockStore, RecordStore {
         this.role = role;
     }
 
-    /**
-     * Records a restart of the server. Without {@code redis.waitAfterStart}, a process detects only the restarts that
-     * happen after it has connected.
-     */
-    void serverRestarted(Store restarted) {
-        if (restarted.equals(store)) {
-            restartSeenAt = world.now();
-        }
+    @Override
+    public Duration timeSinceDataLoss() {
+        return store.uptime();
     }
 
     @Override
-    public Duration timeSinceDataLoss() {
-        return restartSeenAt < 0 ? FOREVER : Duration.ofMillis((world.now() - restartSeenAt) / MS);
+    public Future<Duration> dataAge() {
+        return send(store::dataAge);
+    }
+
+    @Override
+    public boolean isConfirmedDown() {
+        return !store.isReadableFrom(host.machine);
+    }
+
+    @Override
+    public Future<Void> clearLapse(String name, Lapse seen) {
+        return send(() -> store.clearLapse(name, seen));
     }
 
     @Override
@@ -74,11 +78,11 @@ final class Connection implements LockStore, RecordStore {
     }
 
     /**
-     * Fails if the store is not writable, because the real probe also tries a write. The first probe always succeeds,
+     * Fails if the store is not writable, because the real probe also tries a write. The first probe of Redis or of a single store always succeeds,
      * because the monitor would otherwise fall back to the machine's clock.
      */
     private Future<View> probe() {
-        boolean fails = probed && !store.isWritableFrom(host.machine);
+        boolean fails = (probed || store.grants) && !store.isWritableFrom(host.machine);
         probed = true;
         return fails ? store.unavailable() : Future.succeededFuture(store.clockOnly());
     }
@@ -108,17 +112,19 @@ final class Connection implements LockStore, RecordStore {
     }
 
     private Future<View> send(String name, Supplier<Future<View>> request) {
+        return send(() -> request.get().onSuccess(view -> {
+            if (role == Role.LOCKS) {
+                host.noteRead(name, store.name);
+            }
+        }));
+    }
+
+    private <T> Future<T> send(Supplier<Future<T>> request) {
         if (role == Role.POLLS) {
             return ifReachable(request);
         }
-        Promise<View> reply = Promise.promise();
-        host.after(200 + world.upTo(2 * MS), () -> {
-            Future<View> result = ifReachable(request);
-            if (result.succeeded()) {
-                host.noteRead(name, store.name);
-            }
-            reply.handle(result);
-        });
+        Promise<T> reply = Promise.promise();
+        host.after(200 + world.upTo(2 * MS), () -> reply.handle(ifReachable(request)));
         return reply.future();
     }
 

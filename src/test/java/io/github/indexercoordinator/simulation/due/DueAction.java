@@ -8,7 +8,7 @@ public enum DueAction implements Step.Action {
     MYSQL_ALONE("the only store is MySQL"),
     THIRD_NODE("there is a third node"),
     ONE_RUN_PER_NODE("maxRuns is 1"),
-    HEALTHY("nothing fails, so no problem is allowed"),
+    HEALTHY("at most an optional MySQL fails, so no run may be missing and no other problem appear"),
     LONG("a trigger that a pause drops must also be notified"),
 
     /** The id can be {@link #NO_ID}, and the node {@link #ALL_NODES}. If the node is down, another one is used. */

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.WhenBusy;
+import io.github.indexercoordinator.simulation.Exemption;
 import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.json.JsonObject;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -68,6 +70,9 @@ final class DueRunCheck {
 
         boolean droppedByPause;
 
+        /** When a node or a call last stored it. */
+        long storedAt;
+
         Due(String job, Cause cause, long at, String id) {
             this.job = job;
             this.cause = cause;
@@ -120,6 +125,7 @@ final class DueRunCheck {
                 .orElseGet(() -> add(trigger.job(), Cause.TRIGGER, sentAt, id));
         due.accepted |= accepted;
         due.droppedByPause |= paused;
+        due.storedAt = world.now();
     }
 
     /**
@@ -137,6 +143,7 @@ final class DueRunCheck {
             Due due = add(job, Cause.CALL, requireNonNull(firstCalls.get(job + " " + slotId)), slotId);
             due.accepted = !paused;
             due.droppedByPause = paused;
+            due.storedAt = world.now();
         }
     }
 
@@ -147,8 +154,11 @@ final class DueRunCheck {
 
     /** Records that an {@code exec} has warned its caller that no store has its result. */
     void reportedToCaller(Work exec) {
-        if (open.removeIf(due -> due.cause == Cause.FAILURE && exec.countsFor(due.job) && due.at == exec.endedAt)) {
-            facts.exception("failure of an exec reported only to its caller, after a long outage", exec);
+        Predicate<Due> failure = due -> due.cause == Cause.FAILURE && exec.countsFor(due.job) && due.at == exec.endedAt;
+        Optional<String> outage =
+                facts.stores.unusable(exec.endedAt, world.now()).map(store -> store + " was unusable");
+        if (open.stream().anyMatch(failure) && facts.exempts(Exemption.EXEC_RESULT_ONLY_FOR_CALLER, exec, outage)) {
+            open.removeIf(failure);
         }
     }
 
@@ -161,10 +171,13 @@ final class DueRunCheck {
                         .anyMatch(due -> due.job.equals(job) && (!isCovered(due) || isQueuedBehindRun(due)));
     }
 
-    /** With {@code whenBusy: queue}, a trigger that arrives just as a run starts may or may not get its own run. */
+    /** A trigger that arrives just as a run ends, or with {@code whenBusy: queue} starts, may get its own run. */
     private boolean isQueuedBehindRun(Due due) {
-        return jobs.apply(due.job).whenBusy() == WhenBusy.QUEUE
-                && !facts.any(work -> work.isRunOf(due.job) && work.startedAt >= due.at);
+        boolean metEnd = facts.any(work -> work.isRunOf(due.job) && Math.abs(work.endedAt - due.at) < DELIVERY);
+        return (metEnd || jobs.apply(due.job).whenBusy() == WhenBusy.QUEUE)
+                && !facts.any(work -> work.isRunOf(due.job)
+                        && (work.startedAt >= due.at + DELIVERY
+                                || (!due.id.isEmpty() && work.triggerId.equals(due.id))));
     }
 
     /** The runs that were due by this time and are neither covered nor cancelled. */
@@ -223,57 +236,59 @@ final class DueRunCheck {
 
     /** {@code whenBusy: skip} applies until the result is stored, which a store outage can delay. */
     private static long lockHeldUntil(Work work, IndexerSettings job) {
+        // The lock of a dead node, or in a store that missed the release, stays until it is revoked or expires.
+        if (work.stoppedByOperator()) {
+            return Math.max(work.releasedAt == Work.NEVER ? work.endedAt : work.releasedAt, work.stoppedByOperatorAt);
+        }
         if (work.releasedAt != Work.NEVER) {
             return work.releasedAt;
-        }
-        // The lock of a dead node stays until it is revoked or expires.
-        if (work.stoppedByOperator()) {
-            return Math.max(work.endedAt, work.stoppedByOperatorAt);
         }
         return work.endedAt + (work.abandoned ? job.ttl().toMillis() * MS : 0);
     }
 
     /** Classifies a due run that never happened and that no problem names. */
     void lost(Due due) {
-        // A due run that no store recorded is still expected by every node that remembers the job.
-        boolean stored =
-                due.accepted || due.droppedByPause || due.cause == Cause.FAILURE || due.cause == Cause.DEPENDENT;
-        if (stored ? facts.forgottenByAll(due.job, due.at) : facts.noNodeSurvivedDataLoss()) {
-            facts.exception("due run forgotten by the store and by every node that knew of it", due);
-        } else if (due.cause == Cause.SLOT && !stored && isTreatedAsServed(due)) {
-            facts.exception("slot that no node could store, just after a run or the job's first configuration", due);
-        } else if (due.cause == Cause.CALL && metLostRelease(due)) {
-            facts.exception("call skipped because of a finished run whose release a store had lost", due);
-        } else if (due.cause == Cause.FAILURE && wasOvertakenInSplit(due)) {
-            facts.exception("failure replaced by a run that started later, on the other side of a split", due);
-        } else {
+        if (!facts.exempts(Exemption.STATE_FORGOTTEN_BY_ALL, due, lossOfRecord(due))
+                && !facts.exempts(Exemption.MISSED_RUN_UNREPORTED_IN_OUTAGE, due, whyUnstored(due))
+                && !facts.exempts(Exemption.CALL_SKIPPED_AFTER_LOST_RELEASE, due, lossOfRelease(due))) {
             facts.fault(due.cause.label + " lost" + circumstance(due), due);
         }
     }
 
-    /**
-     * Whether one store may have missed a run's release and still shown its lock, while another store had lost the
-     * record of that release.
-     */
-    private boolean metLostRelease(Due call) {
-        long ttl = jobs.apply(call.job).ttl().toMillis() * MS;
-        return facts.any(work -> work.countsFor(call.job)
-                && work.releasedAt < call.at
-                && call.at < work.releasedAt + ttl
-                && facts.stores.all.stream().anyMatch(store -> store.wasUnusable(work.endedAt, work.releasedAt))
-                && facts.lossOf(work.releasedAt)
-                        .filter(loss -> loss.at() <= call.at)
-                        .isPresent());
+    private static boolean wasStored(Due due) {
+        return due.accepted || due.droppedByPause || due.cause == Cause.FAILURE || due.cause == Cause.DEPENDENT;
     }
 
-    /** Whether a run of the job has started and succeeded while the run that failed was in progress. */
-    private boolean wasOvertakenInSplit(Due failure) {
-        return facts.any(failed -> failed.countsFor(failure.job)
-                && failed.endedAt == failure.at
-                && facts.stores.wereSplit(failed.startedAt, failed.endedAt)
-                && facts.any(later -> later.countsFor(failure.job)
-                        && later.outcome == Work.Outcome.SUCCEEDED
-                        && later.startedAt >= failed.startedAt));
+    /** A due run that no store recorded is still expected by every node that remembers the job's schedule. */
+    private Optional<Store.DataLoss> lossOfRecord(Due due) {
+        return wasStored(due)
+                ? facts.forgottenByAll(due.job, due.at, Math.max(due.at, due.storedAt) + Facts.WRITE_TIME)
+                : facts.withoutSurvivor(facts.lossOf(facts.stores.scheduleStoredAt(due.job)));
+    }
+
+    /** Why no node could store a slot that the overdue rule then treats as served. */
+    private Optional<String> whyUnstored(Due due) {
+        if (due.cause != Cause.SLOT || wasStored(due) || !isTreatedAsServed(due)) {
+            return Optional.empty();
+        }
+        boolean hadNode = facts.nodeHosts.stream()
+                .anyMatch(host -> host.startedAt < due.at && due.at + DELIVERY < host.stoppedServingAt());
+        return hadNode
+                ? facts.stores.unusable(due.at, due.at + DELIVERY).map(store -> store + " was unusable")
+                : Optional.of("no node was running");
+    }
+
+    /** The loss of a release that another store may have missed, so that it still showed the lock to a call. */
+    private Optional<Store.DataLoss> lossOfRelease(Due call) {
+        long ttl = jobs.apply(call.job).ttl().toMillis() * MS;
+        return facts.works.stream()
+                .filter(work -> call.cause == Cause.CALL && work.countsFor(call.job))
+                .filter(work -> work.releasedAt < call.at && call.at < work.releasedAt + ttl)
+                .filter(work ->
+                        facts.stores.unusable(work.endedAt, work.releasedAt).isPresent())
+                .flatMap(work -> facts.lossOf(work.releasedAt).stream())
+                .filter(loss -> loss.at() <= call.at)
+                .findFirst();
     }
 
     /**

@@ -1,12 +1,13 @@
 package io.github.indexercoordinator.simulation.due;
 
-import static io.github.indexercoordinator.simulation.World.MINUTE;
 import static io.github.indexercoordinator.simulation.World.SECOND;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.simulation.Exemption;
 import io.github.indexercoordinator.simulation.World;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -17,9 +18,6 @@ import java.util.function.Predicate;
 final class ExclusionCheck {
     /** A lease with less time left is about to be given up because it could not be renewed. */
     private static final long HEALTHY_LEASE = 10 * SECOND;
-
-    /** A run's lock can be missing from a store because of a fault that ended this long before. */
-    private static final long TTL = MINUTE;
 
     private final World world;
     private final Facts facts;
@@ -34,10 +32,8 @@ final class ExclusionCheck {
     /** Checks work that is starting. Call this before the work is added to the facts. */
     void started(Work next) {
         for (Work earlier : facts.works) {
-            if (earlier.isRunning() && shareLock(earlier, next) && next.unknownJobs.containsAll(earlier.jobs)) {
-                facts.exception("group: all started beside a new job, before its node had reloaded", next);
-            } else if (earlier.isRunning() && shareLock(earlier, next)) {
-                classify("overlap", earlier, next);
+            if (earlier.isRunning() && shareLock(earlier, next)) {
+                checkOverlap(earlier, next);
             } else if (repeats(earlier, next)) {
                 checkRepeat(earlier, next);
             }
@@ -58,25 +54,51 @@ final class ExclusionCheck {
         return !next.triggerId.isEmpty() && next.triggerId.equals(earlier.triggerId) && isFinal && !earlier.signalled;
     }
 
-    private void checkRepeat(Work earlier, Work next) {
-        if (!next.slotId.isEmpty()) {
-            classify("exec --slot ran a slot twice", earlier, next);
-        } else if (earlier.releasedAt > earlier.endedAt + HEALTHY_LEASE) {
-            facts.exception("run repeated because its node could not store the result in time", next);
-        } else {
-            classify("trigger id ran twice", earlier, next);
+    private void checkOverlap(Work earlier, Work next) {
+        String detail = earlier + " and " + next;
+        Optional<String> unknownJob = Optional.of(next.host.name + " did not know " + earlier.jobs)
+                .filter(cause -> next.unknownJobs.containsAll(earlier.jobs));
+        if (!facts.exempts(Exemption.NEW_JOB_BESIDE_GROUP_ALL, detail, unknownJob)
+                && !facts.exempts(Exemption.LOCK_LOST_WITH_DATA, detail, lossOfLock(earlier))) {
+            facts.fault("overlap", detail);
         }
     }
 
-    private void classify(String what, Work earlier, Work next) {
+    /**
+     * A data loss during the work, if enough stores would still hold its lock without it. With Redis and MySQL, a loss
+     * in Redis explains nothing.
+     */
+    private Optional<Store.DataLoss> lossOfLock(Work work) {
+        List<Store.DataLoss> losses = facts.stores.all.stream()
+                .filter(store -> store.timeLeft(work.locks.get(0), work.token) <= 0)
+                .flatMap(store -> store.losses().stream())
+                .filter(loss -> loss.at() >= work.startedAt - Facts.WRITE_TIME)
+                .toList();
+        long holding = facts.stores.all.stream()
+                .filter(store -> store.timeLeft(work.locks.get(0), work.token) > 0)
+                .count();
+        boolean explains = facts.stores.grantor().isEmpty()
+                && holding < facts.stores.quorum
+                && holding + losses.size() >= facts.stores.quorum;
+        return losses.stream().findFirst().filter(loss -> explains);
+    }
+
+    private void checkRepeat(Work earlier, Work next) {
         String detail = earlier + " and " + next;
-        if (facts.lostDataSince(earlier.startedAt - TTL)) {
-            facts.exception(what + " after a data loss", detail);
-        } else if (facts.stores.wereSplit(earlier.startedAt - 2 * Connection.TIMEOUT, world.now())) {
-            facts.exception(what + " in a split", detail);
-        } else {
-            facts.fault(what, detail);
+        boolean isSlot = !next.slotId.isEmpty();
+        if (!facts.exempts(Exemption.REPEAT_AFTER_DATA_LOSS, detail, facts.lossOf(earlier))
+                && (isSlot || !facts.exempts(Exemption.REPEAT_OF_UNSTORED_RESULT, detail, whyUnstored(earlier)))) {
+            facts.fault(isSlot ? "exec --slot ran a slot twice" : "trigger id ran twice", detail);
         }
+    }
+
+    private Optional<?> whyUnstored(Work work) {
+        if (work.releasedAt <= work.endedAt + HEALTHY_LEASE) {
+            return Optional.empty();
+        }
+        return work.host.exitedAt() <= work.endedAt + Facts.WRITE_TIME
+                ? Optional.of(work.host.name + " had exited")
+                : facts.stores.unusable(work.endedAt, world.now()).map(store -> store + " was unusable");
     }
 
     /** Checks a lease that its process has given up, identified by the owner token. */
@@ -90,8 +112,16 @@ final class ExclusionCheck {
     private boolean holdsInEnoughStores(Work work) {
         long holding = facts.stores.all.stream()
                 .filter(store -> store.timeLeft(work.jobs.get(0), work.token) > HEALTHY_LEASE)
+                .filter(store -> !store.redis || reliesOnRedis(work))
                 .count();
         return holding >= facts.stores.quorum;
+    }
+
+    private boolean reliesOnRedis(Work work) {
+        return facts.stores
+                .grantor()
+                .map(mysql -> mysql.showsRelianceOnRedis(work.token))
+                .orElse(true);
     }
 
     private boolean hadSecondHolder(Work work) {

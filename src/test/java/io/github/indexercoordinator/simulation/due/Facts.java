@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.simulation.due;
 
-import io.github.indexercoordinator.simulation.Findings;
+import io.github.indexercoordinator.simulation.Exemption;
+import io.github.indexercoordinator.simulation.Verdicts;
 import io.github.indexercoordinator.simulation.World;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +14,9 @@ import java.util.function.Predicate;
  * ledgers.
  */
 final class Facts {
+    /** How long a decision and its writes take while the stores respond. */
+    static final long WRITE_TIME = 50 * World.MS;
+
     final List<Work> works = new ArrayList<>();
     /** Every node process that was ever started. */
     final List<Host> nodeHosts = new ArrayList<>();
@@ -21,35 +24,29 @@ final class Facts {
     final List<Host> cleanStops = new ArrayList<>();
     final Stores stores;
 
-    private final World world;
-    private final Findings findings;
-    private final Set<String> noted = new HashSet<>();
+    private final Verdicts verdicts;
 
-    Facts(World world, Stores stores, Findings findings) {
-        this.world = world;
+    Facts(Stores stores, Verdicts verdicts) {
         this.stores = stores;
-        this.findings = findings;
+        this.verdicts = verdicts;
     }
 
-    /** Records a violation, at most once for each history. */
     void fault(String what, Object detail) {
-        note("FAULT " + what, detail);
+        verdicts.fault(what, detail);
     }
 
-    /** Records a documented exception, at most once for each history. */
-    void exception(String what, Object detail) {
-        note("exception: " + what, detail);
-    }
-
-    private void note(String what, Object detail) {
-        if (noted.add(what)) {
-            world.trace("%s: %s", what, detail);
-            findings.note(what);
-        }
+    /**
+     * Records a documented exception if it has a cause.
+     *
+     * @return whether the cause is present
+     */
+    boolean exempts(Exemption exemption, Object detail, Optional<?> cause) {
+        cause.ifPresent(present -> verdicts.exempt(exemption, detail, present));
+        return cause.isPresent();
     }
 
     void count(String what) {
-        findings.count(what);
+        verdicts.count(what);
     }
 
     boolean any(Predicate<Work> test) {
@@ -67,34 +64,33 @@ final class Facts {
 
     /** The first data loss that erased a write made at the given time. */
     Optional<Store.DataLoss> lossOf(long writtenAt) {
-        return stores.losses().stream()
-                .filter(loss -> loss.keptUntil() <= writtenAt && writtenAt <= loss.at())
+        return stores.lossOf(writtenAt, writtenAt + WRITE_TIME);
+    }
+
+    /** The first data loss that erased the record of the work's start or of its result. */
+    Optional<Store.DataLoss> lossOf(Work work) {
+        return stores.lossOf(work.startedAt - WRITE_TIME, work.startedAt)
+                .or(() -> stores.lossOf(work.endedAt, work.releasedAt));
+    }
+
+    /** The exit of a node since this time, or a data loss, either of which erases a heartbeat's contents. */
+    Optional<?> heartbeatLossSince(long time) {
+        Optional<Object> exit = nodeHosts.stream()
+                .filter(host -> !host.isAlive() && host.exitedAt() >= time)
+                .<Object>map(host -> host.name + " has exited")
                 .findFirst();
+        return exit.or(() -> stores.lossOf(time, Work.NEVER));
     }
 
-    /** Whether a node has exited, or the store has lost data, since this time. */
-    boolean heartbeatLostSince(long time) {
-        return nodeHosts.stream().anyMatch(host -> !host.isAlive() && host.exitedAt() >= time) || lostDataSince(time);
+    /** The loss, unless a node that was running at its time still is. */
+    Optional<Store.DataLoss> withoutSurvivor(Optional<Store.DataLoss> loss) {
+        return loss.filter(lost -> nodeHosts.stream().noneMatch(host -> host.isAlive() && host.startedAt < lost.at()));
     }
 
-    boolean lostDataSince(long time) {
-        return stores.losses().stream().anyMatch(loss -> loss.at() >= time);
-    }
-
-    /** Whether the store has lost data, and every node that was running then has exited. */
-    boolean noNodeSurvivedDataLoss() {
-        return stores.losses().stream()
-                .anyMatch(loss -> nodeHosts.stream().noneMatch(host -> host.isAlive() && host.startedAt < loss.at()));
-    }
-
-    /**
-     * Whether a store lost data after a job's state was written at the given time, and no node that had read that state
-     * is still running.
-     */
-    boolean forgottenByAll(String job, long writtenAt) {
-        return stores.losses().stream()
-                .filter(loss -> writtenAt <= loss.at())
-                .anyMatch(loss -> nodeHosts.stream()
-                        .noneMatch(host -> host.isAlive() && host.readBetween(job, writtenAt, loss.at(), Set.of())));
+    /** A loss of a job's state from this time, unless a node that had read that state is still running. */
+    Optional<Store.DataLoss> forgottenByAll(String job, long from, long to) {
+        return stores.lossOf(from, to)
+                .filter(loss -> nodeHosts.stream()
+                        .noneMatch(host -> host.isAlive() && host.readBetween(job, from, loss.at(), Set.of())));
     }
 }

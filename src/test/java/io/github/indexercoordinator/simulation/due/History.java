@@ -16,8 +16,10 @@ import io.github.indexercoordinator.guard.GuardedCommand;
 import io.github.indexercoordinator.indexer.Exec;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.simulation.Dice;
+import io.github.indexercoordinator.simulation.Exemption;
 import io.github.indexercoordinator.simulation.Findings;
 import io.github.indexercoordinator.simulation.Plan;
+import io.github.indexercoordinator.simulation.Verdicts;
 import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.github.indexercoordinator.trigger.TriggerSlot;
@@ -26,6 +28,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +59,9 @@ public final class History {
 
     final Failover failover;
 
+    /** The latest {@code exec} of each CLI process. */
+    final Map<Host, Exec> execs = new LinkedHashMap<>();
+
     private final boolean healthy;
     private final boolean isLong;
     private final Map<String, Node> nodes = new TreeMap<>();
@@ -68,7 +74,7 @@ public final class History {
         healthy = plan.has(DueAction.HEALTHY);
         isLong = plan.has(DueAction.LONG);
         stores = new Stores(world, setup, this::deliver);
-        facts = new Facts(world, stores, findings);
+        facts = new Facts(stores, new Verdicts(world, findings));
         exclusion = new ExclusionCheck(world, facts, this::settings);
         dueRuns = new DueRunCheck(world, facts, this::settings);
         pauses = new PauseCheck(world, facts);
@@ -134,7 +140,7 @@ public final class History {
         return !liveNodes().isEmpty() && liveNodes().stream().allMatch(node -> reports(node, due));
     }
 
-    private static boolean reports(Node node, DueRunCheck.Due due) {
+    private boolean reports(Node node, DueRunCheck.Due due) {
         return node.problems().stream().anyMatch(problem -> names(problem, due));
     }
 
@@ -142,43 +148,44 @@ public final class History {
      * Whether the problem reports this due run. A deployment suspends {@code expectEvery}, so a hung deployment
      * accounts for the expected runs of every job.
      */
-    private static boolean names(Problem problem, DueRunCheck.Due due) {
-        boolean hungDeployment = problem.key().equals(new Problem.Key("hung", "deployment"));
-        return problem.subject().equals(due.job) || (hungDeployment && due.cause == DueRunCheck.Cause.EXPECTED);
+    private boolean names(Problem problem, DueRunCheck.Due due) {
+        if (problem.key().equals(new Problem.Key("hung", "deployment"))) {
+            return due.cause == DueRunCheck.Cause.EXPECTED;
+        }
+        return problem.subject().equals(due.job)
+                && switch (problem.kind()) {
+                    case "overdue", "missed-run", "blocked" -> true;
+                    case "failing", "interrupted" -> due.cause == DueRunCheck.Cause.FAILURE || wasInterruptedAfter(due);
+                    // A job is not overdue during an exec of that job alone.
+                    case "hung" -> facts.any(work -> work.countsFor(due.job) && work.isRunning());
+                    default -> false;
+                };
+    }
+
+    /** Whether the run that was to cover this due run was interrupted, which can make its job give up. */
+    private boolean wasInterruptedAfter(DueRunCheck.Due due) {
+        return facts.any(
+                work -> work.isRunOf(due.job) && work.outcome == Work.Outcome.KILLED && work.endedAt >= due.at);
     }
 
     private void notReported(DueRunCheck.Due due) {
-        List<Node> silent =
-                liveNodes().stream().filter(node -> !reports(node, due)).toList();
-        boolean onlyNewNodesAreSilent = stores.losses().stream()
-                .anyMatch(
-                        loss -> loss.at() >= due.at && silent.stream().allMatch(node -> node.host.startedAt > due.at));
-        if (!silent.isEmpty() && silent.size() < liveNodes().size() && onlyNewNodesAreSilent) {
-            facts.exception("due run reported only by the nodes that remember it from before a data loss", due);
-        } else {
+        boolean isReportedBySome = liveNodes().stream().anyMatch(node -> reports(node, due));
+        Optional<Store.DataLoss> loss = stores.lossOf(0, world.now())
+                .filter(lost -> isReportedBySome)
+                .filter(lost -> liveNodes().stream()
+                        .allMatch(node -> reports(node, due) || node.host.startedAt > lost.keptUntil()));
+        if (!facts.exempts(Exemption.PROBLEM_MISSING_AFTER_DATA_LOSS, due, loss)) {
             dueRuns.lost(due);
         }
     }
 
     private void notAnnounced(Work work) {
-        String what = work.abandoned ? "abandoned run" : "failed deployment";
-        if (facts.lostDataSince(work.startedAt)) {
-            facts.exception(what + " caused no message, because the store lost its record first", work);
-        } else if (!work.abandoned && wasReplacedInSplit(work)) {
-            facts.exception(what + " caused no message, because a run on the other side of a split replaced it", work);
-        } else {
-            facts.fault(what + " caused no message", work);
+        // A node records the death of the work once its lock has expired.
+        long recordedBy = Math.min(work.releasedAt, work.endedAt + 2 * MINUTE);
+        if (!facts.exempts(
+                Exemption.STATE_FORGOTTEN_BY_ALL, work, stores.lossOf(work.startedAt - Facts.WRITE_TIME, recordedBy))) {
+            facts.fault((work.abandoned ? "abandoned run" : "failed deployment") + " caused no message", work);
         }
-    }
-
-    /** Whether a run on the other side of a split replaced this one in the ledger, which keeps only the last run. */
-    private boolean wasReplacedInSplit(Work work) {
-        return facts.works.stream()
-                .filter(next ->
-                        next.startedAt > work.startedAt && next.locks.get(0).equals(work.locks.get(0)))
-                .findFirst()
-                .filter(next -> stores.wereSplit(work.startedAt, next.startedAt))
-                .isPresent();
     }
 
     // The configuration
@@ -303,7 +310,7 @@ public final class History {
     void published(Host node, JsonObject event, boolean stopping) {
         waitingSlots.decided(node, event, stopping).ifPresent(slot -> record(node, slot.trigger(), slot.at(), event));
         if (event.getString("event").equals("lock-won")) {
-            waitingSlots.started(event);
+            waitingSlots.started(node, event);
             failover.started(event);
         }
     }
@@ -316,7 +323,17 @@ public final class History {
         facts.count("reply: " + decision.getString("event") + " " + reason);
         trigger.followUp().ifPresent(followUp -> facts.count("follow-up: " + followUp.cause()));
         failover.decided(trigger);
+        if (reason.equals("unavailable") && couldUseRedisAlone(node, sentAt)) {
+            facts.fault("trigger refused although Redis was up", trigger);
+        }
         dueRuns.answered(trigger, sentAt, decision);
+    }
+
+    /** Whether the process has been able to store a trigger in Redis ever since this time, in a fleet with MySQL. */
+    boolean couldUseRedisAlone(Host host, long since) {
+        return stores.grantor().isPresent()
+                && host.stoppedServingAt() > world.now()
+                && !stores.all.get(0).wasUnusable(since, world.now());
     }
 
     void lockWon(CoordinatorEvent.Run run) {

@@ -37,6 +37,7 @@ final class Host implements Timers {
     private final Map<String, Map<String, NavigableSet<Long>>> reads = new HashMap<>();
 
     private long exitedAt = Work.NEVER;
+    private long drainingSince = Work.NEVER;
     private int tokens;
 
     Host(World world, String name) {
@@ -65,6 +66,14 @@ final class Host implements Timers {
 
     long exitedAt() {
         return exitedAt;
+    }
+
+    void startDraining() {
+        drainingSince = world.now();
+    }
+
+    long stoppedServingAt() {
+        return Math.min(drainingSince, exitedAt);
     }
 
     /** Exits the process. Its timers stop firing, and it receives no more replies. */

@@ -196,6 +196,7 @@ final class Node {
     /** Shuts down gracefully. Runs are interrupted after {@code stopWait}. Completes when the process has exited. */
     Future<?> stop(long stopWait) {
         draining = true;
+        host.startDraining();
         host.after(stopWait, () -> workers.values().forEach(JobWorker::interrupt));
         return Future.join(workers.values().stream().map(JobWorker::drain).toList())
                 .compose(drained -> {
@@ -274,10 +275,6 @@ final class Node {
                 requestRound();
             }
         }
-    }
-
-    void serverRestarted(Store store) {
-        lockConnections.forEach(connection -> connection.serverRestarted(store));
     }
 
     /** Handles the failure or recovery of the connection to a store. */

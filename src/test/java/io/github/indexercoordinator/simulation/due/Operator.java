@@ -223,18 +223,18 @@ final class Operator {
                 history.dueRuns.reportedToCaller(requireNonNull(work));
             }
         };
-        new Exec(order, workHost, new LedgerMemory(), host.wallClock(), host::newToken, workload)
-                .run()
-                .onComplete(result -> {
-                    world.trace("EXEC of %s ended: %s", jobs, result);
-                    if (result.result() instanceof Exec.Result.Held) {
-                        history.facts.count("execs that timed out while waiting");
-                    }
-                    if (!(result.result() instanceof Exec.Result.Ended)) {
-                        world.commandFailed("exec " + jobs, result);
-                    }
-                    host.exit();
-                });
+        Exec exec = new Exec(order, workHost, new LedgerMemory(), host.wallClock(), host::newToken, workload);
+        history.execs.put(host, exec);
+        exec.run().onComplete(result -> {
+            world.trace("EXEC of %s ended: %s", jobs, result);
+            if (result.result() instanceof Exec.Result.Held) {
+                history.facts.count("execs that timed out while waiting");
+            }
+            if (!(result.result() instanceof Exec.Result.Ended)) {
+                world.commandFailed("exec " + jobs, result);
+            }
+            host.exit();
+        });
         if (script == Script.IS_KILLED) {
             host.after(length, () -> history.kill(host));
         }

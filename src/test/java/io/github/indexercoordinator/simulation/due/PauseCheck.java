@@ -3,6 +3,7 @@ package io.github.indexercoordinator.simulation.due;
 import static io.github.indexercoordinator.simulation.World.MS;
 
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.simulation.Exemption;
 import io.github.indexercoordinator.simulation.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Checks that the newest acknowledged {@code pause} or {@code resume} (an <i>order</i>) decides whether a job runs. */
@@ -58,12 +60,12 @@ final class PauseCheck {
     /** Whether the newest order is a pause that includes the given time, with a margin for decisions in progress. */
     boolean wasPausedAt(String job, long time) {
         Order order = newest(job);
-        return order.at() + inFlight() < time && time < order.until() - IN_FLIGHT;
+        return !unconfirmed.contains(job) && order.at() + inFlight() < time && time < order.until() - IN_FLIGHT;
     }
 
-    /** Whether the stores may lack an order. */
-    boolean isUncertain(String job) {
-        return unconfirmed.contains(job) || wasOrderLost(job);
+    /** Says so if the newest order has reached only a minority of the stores. */
+    Optional<String> unconfirmedOrder(String job) {
+        return Optional.of("the last pause or resume failed").filter(cause -> unconfirmed.contains(job));
     }
 
     private Order newest(String job) {
@@ -72,12 +74,21 @@ final class PauseCheck {
     }
 
     /**
-     * Whether the store has lost an order that affects the job's overdue clock, even if a node has restored it since.
-     * That is the newest order, or any that was given after the last run started.
+     * The loss of an order that affects the job's overdue clock, even if a node has restored it since. That is the
+     * newest order, or any that was given after the last run started.
      */
-    boolean wasOrderLost(String job) {
+    Optional<Store.DataLoss> lossOfOrder(String job) {
         return orders.getOrDefault(job, List.of()).stream()
-                .anyMatch(order -> facts.lossOf(order.at()).isPresent());
+                .flatMap(order -> facts.lossOf(order.at()).stream())
+                .findFirst();
+    }
+
+    /** Why the node may not see the newest order, if one of two stores has missed it. */
+    Optional<String> hiddenOrder(String job, Host node) {
+        Order order = newest(job);
+        return facts.stores
+                .hiddenFrom(node, order.at(), order.at())
+                .filter(cause -> !order.missedBy().isEmpty());
     }
 
     void started(String job, Host node) {
@@ -103,16 +114,11 @@ final class PauseCheck {
     }
 
     private void violated(String what, String job, Order order, Host node) {
-        boolean unknown = facts.lossOf(order.at())
-                .filter(loss -> !node.readBetween(job, order.at(), loss.at(), order.missedBy()))
-                .isPresent();
-        if (unconfirmed.contains(job)) {
-            facts.count("pause or resume in a minority of the stores");
-        } else if (unknown) {
-            facts.exception("pause or resume lost by the store before the deciding node had read it", job);
-        } else if (facts.stores.wereSplit(order.at(), world.now()) && facts.stores.isOneUnreadable(node)) {
-            facts.exception("pause or resume missed in a split", job);
-        } else {
+        Optional<Store.DataLoss> unread = facts.lossOf(order.at())
+                .filter(loss -> !node.readBetween(job, order.at(), loss.at(), order.missedBy()));
+        if (!facts.exempts(Exemption.CHANGE_IN_MINORITY, job, unconfirmedOrder(job))
+                && !facts.exempts(Exemption.STATE_FORGOTTEN_BY_ALL, "order for " + job, unread)
+                && !facts.exempts(Exemption.CHANGE_IN_UNREACHABLE_STORE, job, hiddenOrder(job, node))) {
             facts.fault(what, job + " on " + node.name);
         }
     }

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.notify.RecordingNotifier;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
+import io.github.indexercoordinator.simulation.Exemption;
 import io.github.indexercoordinator.simulation.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,9 +33,6 @@ final class ProblemCheck {
 
     /** After this many interruptions in a row, a run is given up and counts as a failure. */
     private static final int MOST_INTERRUPTIONS = 3;
-
-    /** The problems that a node derives from a lock that has expired in the stores that it reaches. */
-    private static final Set<String> ABOUT_A_DEAD_RUN = Set.of("interrupted", "exec-failed");
 
     private final World world;
     private final Facts facts;
@@ -152,7 +150,7 @@ final class ProblemCheck {
         Problem.Key key = problem.key();
         world.trace("MESSAGE %s: %s", message.resolved() ? "resolved" : "opened", key);
         facts.count("messages");
-        if (healthy) {
+        if (healthy && !isAboutMysqlOutage(problem)) {
             facts.fault("healthy fleet sent a message", key);
         }
         if (!message.resolved()) {
@@ -162,12 +160,21 @@ final class ProblemCheck {
             firstShown.remove(key);
             long since = requireNonNull(notified.remove(key));
             boolean unseen = !everShown.contains(new Sighting(sender, key));
-            if (unseen && facts.lostDataSince(0) && !hasEvidence(key, since)) {
-                facts.exception("resolved by a node that had never seen the problem, after a data loss", key);
-            } else {
+            Optional<Store.DataLoss> loss =
+                    facts.stores.lossOf(since, world.now()).filter(any -> unseen && !hasEvidence(key, since));
+            if (!facts.exempts(Exemption.PROBLEM_MISSING_AFTER_DATA_LOSS, key, loss)) {
                 checkRecovery(sender, key, since, "was sent as resolved");
             }
         }
+    }
+
+    /** An outage of a MySQL that grants the locks is the only fault of a healthy history, and only delays runs. */
+    private boolean isAboutMysqlOutage(Problem problem) {
+        return problem.key().equals(new Problem.Key("store-down", "mysql"))
+                && facts.stores
+                        .grantor()
+                        .filter(mysql -> mysql.wasUnusable(0, world.now()))
+                        .isPresent();
     }
 
     private boolean announces(Problem problem, Work work) {
@@ -185,7 +192,7 @@ final class ProblemCheck {
     private void checkCause(Problem problem) {
         // Configurations differ during a rolling reload. The problem is then shown, but not notified.
         boolean rollout = problem.kind().equals("config-mismatch") && problem.quiet();
-        if (healthy && !rollout) {
+        if (healthy && !rollout && !isAboutMysqlOutage(problem)) {
             facts.fault("healthy fleet raised " + problem.kind(), problem.summary());
         }
         if (problem.kind().equals("overlap") && !exclusion.anyOverlap()) {
@@ -231,25 +238,47 @@ final class ProblemCheck {
         if (hasEvidence(key, since)) {
             return;
         }
-        if (key.kind().equals("node-gone") && stoppedCleanlyInSplit(key.subject())) {
-            facts.exception("clean stop missed in a split", key.subject());
-        } else if (missedInOutage.contains(new Sighting(node, key)) && facts.heartbeatLostSince(since)) {
-            facts.exception("missed-run of an outage vanished with the heartbeat that reported it", key.subject());
-        } else if (facts.lostDataSince(0) && wasFalseAlarm(key)) {
-            facts.exception(key.kind() + " raised in error after a data loss, and withdrawn", key.subject());
-        } else if (ABOUT_A_DEAD_RUN.contains(key.kind()) && facts.stores.wereSplit(0, world.now())) {
-            facts.exception(key.kind() + " withdrawn because only one side of a split saw the run", key.subject());
-        } else {
+        Optional<?> heartbeatLoss =
+                facts.heartbeatLossSince(since).filter(any -> missedInOutage.contains(new Sighting(node, key)));
+        if (!facts.exempts(Exemption.CHANGE_IN_UNREACHABLE_STORE, key, missedCleanStop(key))
+                && !facts.exempts(Exemption.MISSED_RUN_UNREPORTED_IN_OUTAGE, key, heartbeatLoss)
+                && !(wasFalseAlarm(key) && explainsFalseAlarm(key))) {
             facts.fault(key.kind() + " " + how + " without evidence", key.subject());
         }
     }
 
-    private boolean stoppedCleanlyInSplit(String node) {
-        return facts.cleanStops.stream()
-                .anyMatch(host -> host.name.equals(node) && facts.stores.wereSplit(host.exitedAt(), world.now()));
+    private boolean explainsFalseAlarm(Problem.Key key) {
+        List<Work> concerned = facts.works.stream()
+                .filter(work -> key.kind().equals("exec-failed")
+                        ? work.kind == Work.Kind.DEPLOYMENT
+                        : work.countsFor(key.subject()))
+                .filter(work -> !key.kind().equals("interrupted") || namedRuns.contains(OwnerToken.runId(work.token)))
+                .toList();
+        Optional<Store.DataLoss> loss = concerned.stream()
+                .flatMap(work -> facts.lossOf(work).stream())
+                .findFirst()
+                .or(() -> pauses.lossOfOrder(key.subject())
+                        .filter(any -> key.kind().equals("overdue")));
+        Optional<String> lateResult = concerned.stream()
+                .filter(work -> work.completed() && !key.kind().equals("overdue"))
+                .flatMap(work -> facts.stores.unusable(work.endedAt, work.endedAt + Facts.WRITE_TIME).stream())
+                .map(store -> store + " missed the result")
+                .findFirst();
+        return facts.exempts(Exemption.FALSE_PROBLEM_AFTER_DATA_LOSS, key, loss)
+                || facts.exempts(Exemption.RESULT_STORED_AFTER_REPORT, key, lateResult);
     }
 
-    /** Whether the problem was caused by a store's loss of state that a node or the deployment later restored. */
+    /** With Redis and MySQL, a store that was unusable when the node of a {@code node-gone} problem stopped cleanly. */
+    private Optional<String> missedCleanStop(Problem.Key key) {
+        return facts.cleanStops.stream()
+                .filter(host -> key.kind().equals("node-gone") && host.name.equals(key.subject()))
+                .filter(host -> facts.stores.grantor().isPresent())
+                .flatMap(host -> facts.stores.unusable(host.exitedAt(), host.exitedAt()).stream())
+                .map(store -> store + " missed the stop")
+                .findFirst();
+    }
+
+    /** Whether what the problem reported has not happened. */
     private boolean wasFalseAlarm(Problem.Key key) {
         String subject = key.subject();
         return switch (key.kind()) {
@@ -263,7 +292,8 @@ final class ProblemCheck {
                         && !work.isRunning()
                         && work.outcome != Work.Outcome.SUCCEEDED
                         && isOpen(work));
-            case "overdue" -> pauses.isPaused(subject) || pauses.wasOrderLost(subject) || ranInTime(subject);
+            case "overdue" ->
+                pauses.isPaused(subject) || pauses.lossOfOrder(subject).isPresent() || ranInTime(subject);
             default -> false;
         };
     }
@@ -277,8 +307,9 @@ final class ProblemCheck {
                         .multipliedBy(2)
                         .toNanos()
                 / 1000;
-        return facts.any(work ->
-                work.countsFor(job) && work.startedAt + allowed > world.now() && facts.lostDataSince(work.startedAt));
+        return facts.any(work -> work.countsFor(job)
+                && work.startedAt + allowed > world.now()
+                && facts.lossOf(work).isPresent());
     }
 
     /**

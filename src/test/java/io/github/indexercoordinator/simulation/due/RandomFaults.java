@@ -50,6 +50,19 @@ final class RandomFaults {
         steps.accept(DueAction.CUT.at(at, dice.anyOf(setup.machines), dice.anyOf(stores), anyLength()));
     }
 
+    /** Leaves each machine with one of two stores, or lets both stores fail and return in a different order for each. */
+    void partition(long at, long length) {
+        boolean isSplit = dice.chance(0.6);
+        int lost = dice.below(2);
+        for (String machine : setup.machines) {
+            if (isSplit) {
+                steps.accept(DueAction.CUT.at(at, machine, stores.get(lost++ % 2), length));
+            } else {
+                stores.forEach(store -> steps.accept(DueAction.CUT.at(at, machine, store, dice.upTo(length))));
+            }
+        }
+    }
+
     /** Denies one machine access to one store from the start until the faults end. */
     void wrongPassword() {
         steps.accept(DueAction.CUT.at(0, dice.anyOf(setup.machines), dice.anyOf(stores), StoreFaults.END));

@@ -70,6 +70,10 @@ public final class Scenario {
         exec(anyTime(), DueAction.ALL_LOCKS, Operator.Script.SUCCEEDS);
         sometimes(1, at -> add(DueAction.ROLLING_RESTART, at));
         sometimes(2, this::harmlessPause);
+        if (setup.topology == Topology.REDIS_AND_MYSQL && dice.chance(0.7)) {
+            DueAction outage = dice.chance(0.5) ? DueAction.OUTAGE : DueAction.BACKUP_LOCK;
+            add(outage, dice.upTo(LENGTH / 2), "mysql", dice.upTo(LENGTH));
+        }
     }
 
     private void planFaults() {
@@ -106,6 +110,33 @@ public final class Scenario {
         }
         sometimes(1, this::disruptBusyStore);
         sometimes(1, this::replaceSilence);
+        if (setup.topology == Topology.REDIS_AND_MYSQL) {
+            sometimes(2, this::partition);
+        }
+    }
+
+    /** Divides the network during a run, and sends work to both sides, because random timing rarely does. */
+    private void partition(long at) {
+        String job = anyJob(at);
+        long length = dice.upTo(dice.chance(0.4) ? 20 * SECOND : 150 * SECOND);
+        faults.partition(at, length);
+        if (dice.chance(0.5)) {
+            trigger(at - dice.upTo(2 * SECOND), job);
+        } else if (dice.chance(0.5)) {
+            anyExec(at - dice.upTo(2 * SECOND));
+        }
+        String id = "t" + triggers++;
+        setup.machines.forEach(node -> add(DueAction.TRIGGER, at + dice.upTo(length), job, id, node));
+        if (dice.chance(0.3)) {
+            anyExec(at + dice.upTo(length));
+        }
+        if (dice.chance(0.3)) {
+            DueAction restart = dice.chance(0.5) ? DueAction.STOP : DueAction.CRASH;
+            add(restart, at + dice.upTo(length / 2), anyMachine(), dice.upTo(length / 2));
+        }
+        if (dice.chance(0.2)) {
+            faults.loseData(at + dice.upTo(length));
+        }
     }
 
     /** Makes a slot fall into the time in which one node is cut off before a {@link Failover}. */

@@ -89,7 +89,7 @@ final class Setup {
         StringBuilder yaml = new StringBuilder();
         yaml.append(
                 switch (topology) {
-                    case ONE_STORE -> redis ? REDIS : MYSQL;
+                    case ONE_STORE -> redis ? REDIS : "redis: { topology: none }\n" + MYSQL;
                     case REDIS_AND_MYSQL -> REDIS + MYSQL;
                     case REDLOCK -> REDLOCK;
                 });

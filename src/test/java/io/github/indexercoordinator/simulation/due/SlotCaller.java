@@ -80,9 +80,9 @@ final class SlotCaller implements Exec.Workload {
         long upFor = answeredSince == Work.NEVER ? 0 : world.now() - answeredSince;
         SlotCall next = isLate ? call.late(Duration.ofMillis(upFor / MS)) : call;
         Exec.Order order = Exec.Order.ofSlot(history.configuration(), job, next);
-        new Exec(order, workHost, memory, host.wallClock(), host::newToken, this)
-                .run()
-                .onSuccess(this::onResult);
+        Exec exec = new Exec(order, workHost, memory, host.wallClock(), host::newToken, this);
+        history.execs.put(host, exec);
+        exec.run().onSuccess(this::onResult);
     }
 
     private void onResult(Exec.Result result) {
@@ -106,6 +106,9 @@ final class SlotCaller implements Exec.Workload {
         if (isInGrace || result instanceof Exec.Result.AwaitsOtherServers || (waiting && world.now() < givesUpAt)) {
             host.after(Math.min(10 * SECOND, 500 * MS + (world.now() - calledAt) / 10), this::attempt);
         } else {
+            if (isDown && history.couldUseRedisAlone(host, calledAt)) {
+                history.facts.fault("call refused although Redis was up", call);
+            }
             host.exit();
         }
     }

@@ -31,6 +31,9 @@ final class Store {
     final String name;
     final boolean redis;
 
+    /** Whether this is a MySQL that grants the locks, while either store keeps them. */
+    final boolean grants;
+
     private final World world;
     private final long clockOffset;
     private final BiConsumer<Store, JsonObject> subscribers;
@@ -39,6 +42,9 @@ final class Store {
     /** The writes that are blocked by a backup lock. */
     private final List<Runnable> blocked = new ArrayList<>();
 
+    /** The owner tokens whose last lock write said that their run relies on Redis. */
+    private final Set<String> relyingOnRedis = new HashSet<>();
+
     private final Set<String> announced = new HashSet<>();
     private final List<DataLoss> losses = new ArrayList<>();
     private final Map<String, Long> schedulesStoredAt = new HashMap<>();
@@ -46,6 +52,7 @@ final class Store {
     private Contents contents;
     private Contents snapshot;
     private long snapshotAt = -1;
+    private long restartedAt = -1;
     private long lastBlockedAt = Long.MIN_VALUE;
 
     /** Whether all machines could write to the store, keyed by the time of each change. */
@@ -65,14 +72,24 @@ final class Store {
         }
     }
 
-    /** At {@code at}, the server lost everything that was written after {@code keptUntil}. */
-    record DataLoss(long at, long keptUntil) {}
+    /** At {@code at}, the server lost everything that was written after {@code keptUntil}, and all of its locks. */
+    record DataLoss(String store, long at, long keptUntil) {
+        /** Whether a write from this period may be among the lost ones. */
+        boolean erased(long from, long to) {
+            return keptUntil <= to && from <= at;
+        }
+
+        @Override
+        public String toString() {
+            return "%s lost its writes from %.3f to %.3f".formatted(store, Math.max(0, keptUntil) / 1e6, at / 1e6);
+        }
+    }
 
     private record StoredRecord(String kind, Entry entry, long writtenAt) {}
 
     /** The in-memory stores, and an index of what they hold, because they cannot be listed. */
     private final class Contents {
-        final MemoryLockStore locks = new MemoryLockStore(Store.this::clock);
+        final MemoryLockStore locks = new MemoryLockStore(Store.this::clock, grants);
         final MemoryRecordStore records = new MemoryRecordStore(Store.this::clock);
         final Set<String> ledgerNames = new TreeSet<>();
         final Map<String, StoredRecord> newestRecords = new HashMap<>();
@@ -112,10 +129,11 @@ final class Store {
      *
      * @param subscribers receives the published events
      */
-    Store(World world, String name, long clockOffset, BiConsumer<Store, JsonObject> subscribers) {
+    Store(World world, String name, boolean grants, long clockOffset, BiConsumer<Store, JsonObject> subscribers) {
         this.world = world;
         this.name = name;
         redis = isRedis(name);
+        this.grants = grants;
         this.clockOffset = clockOffset;
         this.subscribers = subscribers;
         contents = new Contents();
@@ -201,12 +219,38 @@ final class Store {
 
     void loadSnapshot() {
         contents = snapshot.copy();
-        losses.add(new DataLoss(world.now(), snapshotAt));
+        losses.add(new DataLoss(name, world.now(), snapshotAt));
     }
 
     void erase() {
         contents = new Contents();
-        losses.add(new DataLoss(world.now(), -1));
+        losses.add(new DataLoss(name, world.now(), -1));
+    }
+
+    void restarted() {
+        restartedAt = world.now();
+    }
+
+    Duration uptime() {
+        return since(restartedAt);
+    }
+
+    Future<Duration> dataAge() {
+        long lossAt = losses.isEmpty() ? -1 : losses.get(losses.size() - 1).at();
+        return state == State.DOWN ? unavailable() : Future.succeededFuture(since(Math.max(restartedAt, lossAt)));
+    }
+
+    private Duration since(long time) {
+        return time < 0 ? LockStore.FOREVER : Duration.ofMillis((world.now() - time) / MS);
+    }
+
+    Future<Void> clearLapse(String lock, LockStore.Lapse seen) {
+        world.trace("      clear the lapse of %s in %s", lock, name);
+        return state == State.UP ? contents.locks.clearLapse(lock, seen) : unavailable();
+    }
+
+    boolean showsRelianceOnRedis(String token) {
+        return relyingOnRedis.contains(token);
     }
 
     List<DataLoss> losses() {
@@ -230,6 +274,11 @@ final class Store {
         if (view.applied()) {
             if (!write.newLedger().equals(write.expectedLedger())) {
                 world.trace("      ledger of %s in %s: %s", write.names().get(0), name, write.newLedger());
+            }
+            if (write.reliesOnRedis()) {
+                relyingOnRedis.add(write.ownerToken());
+            } else if (write.acquires()) {
+                relyingOnRedis.remove(write.ownerToken());
             }
             write.event().ifPresent(this::announce);
         }
@@ -266,6 +315,11 @@ final class Store {
     /** When a node first recorded that runs of this job are expected. */
     long scheduleStoredAt(String job) {
         return schedulesStoredAt.getOrDefault(job, -Work.NEVER);
+    }
+
+    @Override
+    public String toString() {
+        return name;
     }
 
     <T> Future<T> unavailable() {

@@ -48,10 +48,9 @@ final class StoreFaults {
     }
 
     void restart(Store store, long downtime, Consumer<Store> loss) {
-        List<Node> connected = history.liveNodes();
         outage(store, Store.State.DOWN, downtime, () -> {
             loss.accept(store);
-            connected.forEach(node -> node.serverRestarted(store));
+            store.restarted();
         });
     }
 
@@ -84,5 +83,10 @@ final class StoreFaults {
         history.liveNodes().stream()
                 .filter(node -> machines.contains(node.host.machine))
                 .forEach(node -> node.host.after(world.upTo(500 * MS), () -> node.storeChanged(store)));
+        history.execs.forEach((host, exec) -> {
+            if (machines.contains(host.machine)) {
+                host.after(world.upTo(500 * MS), exec::renewNow);
+            }
+        });
     }
 }

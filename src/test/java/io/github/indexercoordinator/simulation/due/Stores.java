@@ -9,6 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
@@ -29,7 +30,12 @@ final class Stores {
         List<String> names = setup.storeNames();
         Dice dice = world.dice("clocks");
         all = IntStream.range(0, names.size())
-                .mapToObj(i -> new Store(world, names.get(i), i == 0 ? 0 : clockOffset(dice), subscribers))
+                .mapToObj(i -> new Store(
+                        world,
+                        names.get(i),
+                        setup.topology == Topology.REDIS_AND_MYSQL && i == 1,
+                        i == 0 ? 0 : clockOffset(dice),
+                        subscribers))
                 .toList();
         quorum = setup.topology == Topology.REDLOCK ? 2 : 1;
     }
@@ -74,10 +80,6 @@ final class Stores {
         return all.stream().anyMatch(store -> store.redis && store.isReadableFrom(host.machine));
     }
 
-    boolean isOneUnreadable(Host host) {
-        return all.stream().anyMatch(store -> !store.isReadableFrom(host.machine));
-    }
-
     /** The data losses of all stores, oldest first. */
     List<Store.DataLoss> losses() {
         return all.stream()
@@ -94,11 +96,37 @@ final class Stores {
                 .orElseThrow();
     }
 
+    Optional<Store> grantor() {
+        return all.stream().filter(store -> store.grants).findFirst();
+    }
+
     /**
-     * Whether each of two optional stores was unusable for some machine during this period. A process that reached only
-     * one store may then have missed what another process wrote to the other store.
+     * The first data loss that erased a write of this period, if too few stores are sure to have kept that write. A
+     * store that was unusable for some machine may never have received it.
      */
-    boolean wereSplit(long from, long to) {
-        return areSeveral() && quorum == 1 && all.stream().allMatch(store -> store.wasUnusable(from, to));
+    Optional<Store.DataLoss> lossOf(long from, long to) {
+        long intact = all.stream()
+                .filter(store -> store.losses().stream().noneMatch(loss -> loss.erased(from, to)))
+                .filter(store -> !store.wasUnusable(from, to))
+                .count();
+        return losses().stream()
+                .filter(loss -> loss.erased(from, to))
+                .findFirst()
+                .filter(loss -> intact < quorum);
+    }
+
+    /** A store that some machine could not write to during this period. */
+    Optional<Store> unusable(long from, long to) {
+        return all.stream().filter(store -> store.wasUnusable(from, to)).findFirst();
+    }
+
+    /** With Redis and MySQL, the store that the reader cannot reach, if the other one may have missed a write. */
+    Optional<String> hiddenFrom(Host reader, long from, long to) {
+        return grantor()
+                .flatMap(mysql -> all.stream()
+                        .filter(store -> !store.isReadableFrom(reader.machine))
+                        .filter(store -> all.stream().anyMatch(other -> other != store && other.wasUnusable(from, to)))
+                        .map(store -> "only " + store.name + " has it, which " + reader.name + " cannot reach")
+                        .findFirst());
     }
 }

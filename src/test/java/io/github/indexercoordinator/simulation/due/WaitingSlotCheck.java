@@ -3,6 +3,7 @@ package io.github.indexercoordinator.simulation.due;
 import static io.github.indexercoordinator.simulation.World.MS;
 import static io.github.indexercoordinator.simulation.World.SECOND;
 
+import io.github.indexercoordinator.simulation.Exemption;
 import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.json.JsonObject;
@@ -84,17 +85,23 @@ final class WaitingSlotCheck {
     }
 
     /** Checks the {@code lock-won} event of a run that is starting. Retries and repeats keep the id of their slot. */
-    void started(JsonObject lockWon) {
+    void started(Host node, JsonObject lockWon) {
         String job = lockWon.getString("indexer");
         Slot slot = waited.get(job + " " + lockWon.getString("triggerId"));
         if (slot == null || !isOfSchedule(lockWon) || lockWon.getInteger("attempt", 1) > 1) {
             return;
         }
         facts.count("runs of slots that had waited");
-        if (facts.any(work -> work.isRunOf(job) && work.completed() && serves(work, slot))) {
-            violated("slot that had waited ran after another run had served it", slot);
-        } else if (slot.paused && world.now() > slot.at + LATE) {
-            violated("slot that fell into a pause ran later", slot);
+        facts.works.stream()
+                .filter(work -> work.isRunOf(job) && work.completed() && serves(work, slot))
+                .filter(work -> !facts.exempts(Exemption.WAITING_SLOT_AFTER_DATA_LOSS, slot, facts.lossOf(work)))
+                .forEach(work -> facts.fault("slot that had waited ran after another run had served it", slot));
+        if (slot.paused
+                && world.now() > slot.at + LATE
+                && !facts.exempts(Exemption.STATE_FORGOTTEN_BY_ALL, slot, pauses.lossOfOrder(job))
+                && !facts.exempts(Exemption.CHANGE_IN_MINORITY, slot, pauses.unconfirmedOrder(job))
+                && !facts.exempts(Exemption.CHANGE_IN_UNREACHABLE_STORE, slot, pauses.hiddenOrder(job, node))) {
+            facts.fault("slot that fell into a pause ran later", slot);
         }
     }
 
@@ -104,15 +111,5 @@ final class WaitingSlotCheck {
 
     private static boolean serves(Work run, Slot slot) {
         return run.triggerId.equals(slot.id()) || run.startedAt > slot.at + DELIVERY;
-    }
-
-    private void violated(String what, Slot slot) {
-        if (facts.lostDataSince(slot.at) || (slot.paused && pauses.isUncertain(slot.trigger.job()))) {
-            facts.exception(what + ", because a store lost or missed a write", slot);
-        } else if (facts.stores.wereSplit(slot.at, world.now())) {
-            facts.exception(what + ", in a split", slot);
-        } else {
-            facts.fault(what, slot);
-        }
     }
 }

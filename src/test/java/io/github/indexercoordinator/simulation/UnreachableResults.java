@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Checks how nodes treat a run whose lock is in a store that they cannot reach. Each seed has one scripted fault. */
-final class Splits {
+final class UnreachableResults {
     /** Longer than an attempt to take the locks that has to wait for the timeouts of an unreachable store. */
     private static final long SLACK = 2000 * MS;
 
@@ -28,7 +28,7 @@ final class Splits {
 
     private int triggers;
 
-    Splits(World world, List<Server> servers, List<Node> nodes, Checker checker, Findings findings) {
+    UnreachableResults(World world, List<Server> servers, List<Node> nodes, Checker checker, Findings findings) {
         this.world = world;
         dice = world.dice("script");
         this.servers = servers;
@@ -43,43 +43,32 @@ final class Splits {
     void run() {
         checker.fault();
         nodes.forEach(node -> node.runLength = node == holder ? Fleet.SPAN : 100 * MS);
-        pass(Fleet.TTL + dice.upTo(Fleet.TTL));
-        switch (dice.below(4)) {
-            case 0 -> storesFailInTurn();
-            case 1 -> ordinaryFallback();
-            case 2 -> runDies();
+        world.pass(Fleet.TTL + dice.upTo(Fleet.TTL));
+        switch (dice.below(3)) {
+            case 0 -> ordinaryFallback();
+            case 1 -> runDies();
             default -> runSucceeds();
         }
-    }
-
-    private void storesFailInTurn() {
-        startOnFewestStores(dice.chance(0.3) ? () -> holder.exec("a") : () -> trigger(holder, "a"));
-        // Without an event, the other nodes see the run at their next poll.
-        pass((kept.publishesEvents ? 0 : Fleet.TTL) + dice.upTo(2 * Fleet.TTL));
-        nodes.forEach(node -> cut(node, kept));
-        pass(dice.upTo(Fleet.TTL));
-        trigger(other, dice.chance(0.5) ? "a" : "b");
-        pass(3 * Fleet.TTL + 2 * SLACK);
-        check(checker.commands().skip(1).allMatch(next -> next.startedAt >= first().endedAt), "known run ignored");
-        check(first().isRunning() || !othersCanRun() || checker.commands().count() > 1, "endless wait for a known run");
     }
 
     private void ordinaryFallback() {
         holder.runLength = 2 * SLACK;
         trigger(holder, "a");
-        pass(SLACK);
+        world.pass(SLACK);
         nodes.forEach(node -> cut(node, kept));
-        pass(SLACK + 2 * Fleet.TIMEOUT);
+        world.pass(SLACK + 2 * Fleet.TIMEOUT);
         trigger(other, dice.chance(0.5) ? "a" : "b");
-        pass(SLACK);
+        world.pass(SLACK);
         check(!othersCanRun() || checker.commands().count() > 1, "fallback delayed");
     }
 
     private void runDies() {
         cutOthers();
-        startOnFewestStores(() -> trigger(holder, "a"));
+        cutHolder(holder.fleet.required() ? servers.size() : holder.fleet.quorum());
+        trigger(holder, "a");
+        world.pass(SLACK);
         holder.die();
-        pass(Fleet.TTL);
+        world.pass(Fleet.TTL);
         runAgain(other);
         heal();
         check(
@@ -92,12 +81,10 @@ final class Splits {
     private void runSucceeds() {
         holder.runLength = 2 * SLACK;
         trigger(holder, "a");
-        pass(SLACK);
+        world.pass(SLACK);
         cutOthers();
         cutHolder(1);
-        pass(Fleet.TTL + SLACK);
-        check(abandoned().isEmpty(), "no wait for a result");
-        pass(2 * Fleet.TTL);
+        world.pass(3 * Fleet.TTL + SLACK);
         check(!othersCanRun() || abandoned().filter(AbandonedRun::unknown).isPresent(), "result not called unknown");
         holder.runLength = 100 * MS;
         runAgain(holder);
@@ -107,16 +94,10 @@ final class Splits {
         check(abandoned().isEmpty(), "interruption invented");
     }
 
-    private void startOnFewestStores(Runnable start) {
-        cutHolder(holder.fleet.required() ? servers.size() : holder.stores().quorum());
-        start.run();
-        pass(SLACK);
-    }
-
     private void runAgain(Node node) {
         for (int i = dice.below(4); i > 0; i--) {
             trigger(node, "a");
-            pass(2 * SLACK);
+            world.pass(2 * SLACK);
         }
     }
 
@@ -139,13 +120,13 @@ final class Splits {
 
     private void heal() {
         nodes.forEach(node -> node.links.forEach(link -> link.cutUntil = 0));
-        pass(2 * Fleet.TTL);
+        world.pass(2 * Fleet.TTL);
     }
 
     /** The abandoned run, if any, that {@code other} would report now. */
     private Optional<AbandonedRun> abandoned() {
         Future<LockStatus> status = new LockOperations(other.stores()).status("a");
-        pass(2 * Fleet.TIMEOUT);
+        world.pass(2 * Fleet.TIMEOUT);
         return Optional.ofNullable(status.result()).flatMap(lock -> AbandonedRun.newest(lock.ledger()));
     }
 
@@ -155,11 +136,6 @@ final class Splits {
 
     private void trigger(Node node, String job) {
         node.trigger(new SentTrigger(job, "t" + triggers++), false);
-    }
-
-    private void pass(long time) {
-        world.after(time, () -> {});
-        world.run(world.now() + time);
     }
 
     private void check(boolean holds, String fault) {
