@@ -101,7 +101,7 @@ public final class RedisConnections {
                 process,
                 separateReads.isPresent() ? writable : writable.onlyAfterFailures());
         HealthCheck<RedisLink.Scripts> readable =
-                writable.forReader(writes::isUp, () -> writable.routine().apply(writes::run));
+                writable.forReader(writes::isUp, () -> writable.routine().apply(writes::runConfirmed));
         RedisLink reads = separateReads
                 .map(server -> link(server, listeners.reads(), process, readable))
                 .orElse(writes);

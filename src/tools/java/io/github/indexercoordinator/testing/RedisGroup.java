@@ -23,6 +23,7 @@ public final class RedisGroup implements AutoCloseable {
     private final List<FaultProxy> proxies = new ArrayList<>();
     private final List<RedisProcess> servers = new ArrayList<>();
     private final List<Sentinel> sentinels = new ArrayList<>();
+    private final List<Sentinel> cutOffSentinels = new ArrayList<>();
     private final Path folder = Files.createTempDirectory("sentinels");
 
     /** Creates the group without starting it. */
@@ -39,15 +40,16 @@ public final class RedisGroup implements AutoCloseable {
     private static final class Sentinel extends ServerProcess {
         private final int port = Ports.free();
 
-        void start(Path folder, int primary) throws Exception {
-            Path file =
-                    Files.writeString(folder.resolve(port + ".conf"), """
+        void start(Path folder, int primary, String... more) throws Exception {
+            Path file = Files.writeString(
+                    folder.resolve(port + ".conf"),
+                    """
                     port %d
                     bind 127.0.0.1
                     sentinel monitor %s 127.0.0.1 %d 2
                     sentinel down-after-milliseconds %s 1000
                     sentinel failover-timeout %s 6000
-                    """.formatted(port, NAME, primary, NAME, NAME));
+                    """.formatted(port, NAME, primary, NAME, NAME) + String.join("\n", more));
             setProcess(new ProcessBuilder(RedisProcess.EXECUTABLE.toString(), file.toString(), "--sentinel")
                     .directory(folder.toFile())
                     .redirectErrorStream(true)
@@ -61,11 +63,15 @@ public final class RedisGroup implements AutoCloseable {
 
         /** Whether this sentinel knows the other sentinels and the replica, so that it could lead a failover. */
         boolean ready() {
+            String state = state();
+            return state.contains("num-other-sentinels, " + (SENTINELS - 1)) && state.contains("num-slaves, 1");
+        }
+
+        String state() {
             try (RespConnection sentinel = new RespConnection(port)) {
-                String state = String.valueOf(sentinel.command("SENTINEL", "MASTER", NAME));
-                return state.contains("num-other-sentinels, " + (SENTINELS - 1)) && state.contains("num-slaves, 1");
+                return String.valueOf(sentinel.command("SENTINEL", "MASTER", NAME));
             } catch (IOException notYet) {
-                return false;
+                return "";
             }
         }
 
@@ -94,6 +100,29 @@ public final class RedisGroup implements AutoCloseable {
         return sentinels.stream()
                 .map(sentinel -> "\"" + sentinel.uri() + "\"")
                 .collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    public List<Integer> sentinelPorts() {
+        return sentinels.stream().map(sentinel -> sentinel.port).toList();
+    }
+
+    /**
+     * Starts an additional sentinel that stays on the initial primary's side of a partition, and returns its port. It
+     * may neither reconfigure a server nor exchange messages with the other sentinels, so it misses every failover.
+     */
+    public int startCutOffSentinel() throws Exception {
+        for (RedisProcess server : servers) {
+            server.command("ACL", "SETUSER", "alone", "on", ">pw", "resetchannels", "+ping", "+info", "+client");
+        }
+        Sentinel sentinel = new Sentinel();
+        cutOffSentinels.add(sentinel);
+        sentinel.start(
+                folder,
+                proxies.get(0).port(),
+                "sentinel auth-user " + NAME + " alone",
+                "sentinel auth-pass " + NAME + " pw");
+        eventually("it knows the replica", () -> sentinel.state().contains("num-slaves, 1"));
+        return sentinel.port;
     }
 
     /** The address of the first sentinel. */
@@ -170,6 +199,7 @@ public final class RedisGroup implements AutoCloseable {
     @Override
     public void close() throws IOException {
         sentinels.forEach(Sentinel::close);
+        cutOffSentinels.forEach(Sentinel::close);
         servers.forEach(RedisProcess::close);
         for (FaultProxy line : proxies) {
             line.close();

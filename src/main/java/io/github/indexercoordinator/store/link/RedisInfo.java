@@ -4,12 +4,34 @@ import io.vertx.core.Future;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** A server's reply to {@code INFO}. */
 record RedisInfo(String text) {
+    private static final Pattern REPLICA = Pattern.compile("(?m)^slave\\d+:.*state=online,offset=(\\d+)");
+
     static Future<RedisInfo> read(RedisSession session) {
         return session.send(Request.cmd(Command.INFO)).map(reply -> new RedisInfo(String.valueOf(reply)));
+    }
+
+    static Future<RedisInfo> readReplication(RedisSession session) {
+        return session.send(Request.cmd(Command.INFO).arg("replication"))
+                .map(reply -> new RedisInfo(String.valueOf(reply)));
+    }
+
+    /** The position after the newest write in the stream that the server sends to its replicas. */
+    long replicationOffset() {
+        return number("master_repl_offset");
+    }
+
+    /** The position that each synchronized replica has acknowledged. */
+    List<Long> replicaOffsets() {
+        return REPLICA.matcher(text)
+                .results()
+                .map(replica -> Long.parseLong(replica.group(1)))
+                .toList();
     }
 
     /** Changes at each start of the server. Empty if the server reports none. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RedisLink {
     private final Link<RedisSession> link;
+    private final PrimaryWitness witness;
     private final Optional<RedisSubscription> watch;
     /** The address of the newest connection or attempt. */
     private volatile @Nullable RedisAddress target;
@@ -41,7 +42,7 @@ public final class RedisLink {
 
     /**
      * Opens a lock store's connection, which is up only while it passes a health check. The {@link ServerRun} inspects
-     * the server on each new connection, to detect restarts.
+     * the server on each new connection, to detect restarts. The check's scripts run as in {@link #runConfirmed}.
      */
     public RedisLink(
             Vertx vertx,
@@ -56,7 +57,8 @@ public final class RedisLink {
                 random,
                 listener,
                 session -> session.requireScripts().compose(fit -> run.inspect(session)),
-                health.through(RedisLink::scripts));
+                server instanceof SentinelGroup group ? new SentinelWitness(vertx, group, random) : PrimaryWitness.NONE,
+                witness -> health.through(session -> confirmedScripts(session, witness)));
     }
 
     /** @param setup what must succeed on a new connection before it counts as up */
@@ -76,12 +78,24 @@ public final class RedisLink {
             LinkListener listener,
             Function<RedisSession, Future<Void>> setup,
             HealthCheck<RedisSession> health) {
+        this(vertx, server, random, listener, setup, PrimaryWitness.NONE, none -> health);
+    }
+
+    private RedisLink(
+            Vertx vertx,
+            RedisServer server,
+            RandomGenerator random,
+            LinkListener listener,
+            Function<RedisSession, Future<Void>> setup,
+            PrimaryWitness witness,
+            Function<PrimaryWitness, HealthCheck<RedisSession>> health) {
+        this.witness = witness;
         Link.Server<RedisSession> linkServer = new Link.Server<>(
                 server.title(),
                 server.name(),
                 server.timeout(),
                 () -> open(vertx, server, setup),
-                health,
+                health.apply(witness),
                 RedisErrors::of,
                 LinkAdvice.REDIS);
         link = new Link<>(vertx, linkServer, random, listener);
@@ -107,8 +121,9 @@ public final class RedisLink {
 
     private Future<Link.Opening<RedisSession>> open(
             Vertx vertx, RedisServer server, Function<RedisSession, Future<Void>> setup) {
-        return server.locate(vertx).map(address -> {
+        return server.locate(vertx).recover(this::lastAddress).map(address -> {
             target = address;
+            witness.prepare();
             return RedisSession.open(vertx, address)
                     .afterSetup(RedisSession::requirePrimary, RedisErrors::of)
                     .afterSetup(
@@ -117,6 +132,14 @@ public final class RedisLink {
                             RedisErrors::of)
                     .afterSetup(setup, RedisErrors::of);
         });
+    }
+
+    /** While the sentinels are down, the last primary is tried again if the witness can confirm it. */
+    private Future<RedisAddress> lastAddress(Throwable cause) {
+        RedisAddress last = target;
+        return last != null && witness instanceof SentinelWitness
+                ? Future.succeededFuture(last)
+                : Future.failedFuture(cause);
     }
 
     /** The address of the newest connection or attempt; empty before the first. */
@@ -164,6 +187,20 @@ public final class RedisLink {
         return link.use(session -> scripts(session).run(script, keys, arguments));
     }
 
+    /**
+     * Like {@link #run}, but fails afterwards if the server may have been replaced by a failover. Only a lock store's
+     * connection to a Sentinel group can detect that.
+     */
+    public Future<@Nullable Response> runConfirmed(RedisScript script, List<String> keys, List<String> arguments) {
+        return link.use(session -> confirmedScripts(session, witness).run(script, keys, arguments));
+    }
+
+    private static Scripts confirmedScripts(RedisSession session, PrimaryWitness witness) {
+        return (script, keys, arguments) -> scripts(session)
+                .run(script, keys, arguments)
+                .compose(reply -> witness.confirm(session).map(reply));
+    }
+
     private static Scripts scripts(RedisSession session) {
         return (script, keys, arguments) -> {
             List<Object> all = new ArrayList<>(keys.size() + arguments.size() + 1);
@@ -181,7 +218,10 @@ public final class RedisLink {
 
     /** Closes the connection and fails the commands in flight. Idempotent, and never fails. */
     public Future<Void> close() {
-        return Future.join(link.close(), watch.map(RedisSubscription::close).orElseGet(Future::succeededFuture))
+        return Future.join(
+                        link.close(),
+                        witness.close(),
+                        watch.map(RedisSubscription::close).orElseGet(Future::succeededFuture))
                 .mapEmpty();
     }
 

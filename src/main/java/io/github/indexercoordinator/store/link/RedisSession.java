@@ -140,6 +140,10 @@ final class RedisSession extends Link.Session {
         return address.title();
     }
 
+    String hostAndPort() {
+        return address.hostAndPort();
+    }
+
     /** Uses the client's internals, because there is no public way to read a connection's address. */
     @Override
     Optional<InetAddress> peer() {

@@ -83,7 +83,7 @@ public record SentinelGroup(List<RedisAddress> sentinels, String group, RedisAdd
                 .recover(cause -> Future.failedFuture(refusal(sentinel, RedisErrors.of(cause))));
     }
 
-    private Request sentinelCommand(String subcommand) {
+    Request sentinelCommand(String subcommand) {
         return Request.cmd(Command.SENTINEL).arg(subcommand).arg(group);
     }
 
@@ -109,12 +109,15 @@ public record SentinelGroup(List<RedisAddress> sentinels, String group, RedisAdd
 
     @Override
     public Optional<RedisSubscription> watch(Vertx vertx, RandomGenerator random, Runnable moved) {
-        List<RedisAddress> named = sentinels.stream()
-                .map(sentinel -> sentinel.named(primary.name() + "-sentinel"))
-                .toList();
         Channel switches = new Channel("+switch-master", false, LONGEST_MESSAGE, new Watcher(moved));
         return Optional.of(new RedisSubscription(
-                vertx, new AnyRedis("a sentinel of \"" + group + "\"", named), random, List.of(switches)));
+                vertx, new AnyRedis("a sentinel of \"" + group + "\"", namedSentinels()), random, List.of(switches)));
+    }
+
+    List<RedisAddress> namedSentinels() {
+        return sentinels.stream()
+                .map(sentinel -> sentinel.named(primary.name() + "-sentinel"))
+                .toList();
     }
 
     /**

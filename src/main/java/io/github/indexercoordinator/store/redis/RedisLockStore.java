@@ -78,7 +78,7 @@ public final class RedisLockStore implements LockStore {
 
     @Override
     public Future<Duration> dataAge() {
-        return server.dataAge(reads::run).map(age -> Collections.min(List.of(age, timeSinceMove())));
+        return server.dataAge(reads::runConfirmed).map(age -> Collections.min(List.of(age, timeSinceMove())));
     }
 
     private Duration timeSinceMove() {
@@ -146,7 +146,8 @@ public final class RedisLockStore implements LockStore {
                     Long.toString(keys.keep().toMillis()),
                     event.ownerToken()));
         });
-        return writes.run(STORE, scriptKeys, arguments)
+        RedisLink.Scripts scripts = write.acquires() ? writes::runConfirmed : writes::run;
+        return scripts.run(STORE, scriptKeys, arguments)
                 .onFailure(writes::verify)
                 .map(answer -> answer != null && answer.size() == 2
                         ? viewAfterWrite(answer, write)
