@@ -1,7 +1,7 @@
 -- Returns the server's clock in ms, and the marker that shows since when the data is complete. A missing marker is
 -- created, if the server accepts writes.
 -- Its text is "CREATED", or "CREATED LOST SYNCED SERVER PROMOTION" once data-age.lua has been told about the server.
-local function read_marker(key)
+local function read_marker(key) -- luacheck: ignore read_marker
   local time = redis.call('TIME')
   local now = time[1] * 1000 + math.floor(time[2] / 1000)
   local text, words = redis.pcall('GET', key), {}

@@ -115,7 +115,7 @@ public interface LockStore {
 
     /**
      * Deletes the data of named socket locks that have been free for {@link #SOCKET_LOCK_LEDGER_RETENTION}. A node with
-     * a local socket calls this periodically. Only MySQL needs it, because its rows do not expire.
+     * a local socket calls this periodically. MySQL's rows and Redis's records of leases do not expire.
      */
     default Future<Void> deleteExpiredSocketLocks() {
         return Future.succeededFuture();

@@ -110,7 +110,7 @@ final class DoctorRedisIT extends OneRedis {
     @Test
     void managedServerGetsOnlyAdviceThatItsUserCanFollow() throws Exception {
         try (RedisProcess managed =
-                new RedisProcess("--rename-command", "CONFIG", "", "--maxmemory-policy", "volatile-lru").start()) {
+                new RedisProcess("--rename-command", "CONFIG", "", "--maxmemory-policy", "allkeys-lru").start()) {
             String redis = "redis: { uris: [" + managed.uri() + "] }";
             String mysql = "\nmysql: { uri: 'mysql://test@127.0.0.1:%d/locks', required: %s }";
 

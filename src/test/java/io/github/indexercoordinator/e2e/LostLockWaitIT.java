@@ -19,7 +19,7 @@ final class LostLockWaitIT {
     private static final String SETTINGS = """
             redis: { uris: ["redis://127.0.0.1:%d"], commandTimeout: 2s }
             lock: { ttl: 8s, heartbeat: 500ms, killGrace: 200ms }
-            indexers: { price: { command: ["true"], directory: /tmp } }
+            indexers: { price: { command: ["true"], directory: /tmp, whenBusy: queue } }
             """;
 
     private final RedisProcess redis = new RedisProcess().start().backdate();
@@ -65,6 +65,22 @@ final class LostLockWaitIT {
             assertNewNodeWaitsFor(first, replica);
             nodes.remove(1).stop();
         }
+    }
+
+    @Test
+    void evictedLockIsNotGrantedAgain() throws Exception {
+        Command first = runAndDisconnect();
+        redis.command("CONFIG", "SET", "maxmemory-policy", "volatile-ttl");
+        redis.command("CONFIG", "SET", "maxmemory", "1");
+        eventually("the lock is evicted", () -> "0".equals(redis.command("EXISTS", "indexer_lock:price")));
+        redis.command("CONFIG", "SET", "maxmemory", "0");
+
+        Node newcomer = start("web2", redis.port());
+        newcomer.request("price", "second");
+
+        Command second = newcomer.command("price");
+        assertThat(first.stopped().isComplete()).isTrue();
+        second.exit(0);
     }
 
     private Command runAndDisconnect() throws Exception {

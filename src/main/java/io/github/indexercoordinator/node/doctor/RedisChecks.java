@@ -66,6 +66,9 @@ public final class RedisChecks {
         if (policy.get().equals("noeviction")) {
             return Finding.ok(REDIS, "keys are never evicted (maxmemory-policy noeviction)");
         }
+        if (policy.get().startsWith("volatile-")) {
+            return Finding.ok(REDIS, "an evicted lock stays held (maxmemory-policy " + policy.get() + ")");
+        }
         String unlimited = facts.is("maxmemory", "0") ? " once maxmemory is set" : "";
         return Finding.warning(
                 REDIS,

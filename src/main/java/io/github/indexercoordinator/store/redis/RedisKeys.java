@@ -58,6 +58,11 @@ public record RedisKeys(
         return LockKeys.isChosen(lock) ? socketLockHistory : history;
     }
 
+    /** {@code indexer:history:leases}: a hash with a record of each held lock, which outlasts the lock's eviction. */
+    String leases() {
+        return history + ":leases";
+    }
+
     /** {@code indexer:history:data-since}: shows since when the server has kept its data. */
     public String dataMarker() {
         return history + ":data-since";

@@ -35,6 +35,8 @@ public final class RedisLockStore implements LockStore {
 
     private static final RedisScript LOOK_EACH = RedisScript.ofResource("/lua/look-each.lua");
 
+    private static final RedisScript SWEEP_LEASES = RedisScript.ofResource("/lua/sweep-leases.lua");
+
     private static final RedisScript PROBE = RedisScript.ofResource("/lua/probe.lua");
 
     /** Longer than a year, so that even a yearly job's last run is still recorded when its next run is overdue. */
@@ -110,8 +112,12 @@ public final class RedisLockStore implements LockStore {
     /** In a cluster, the namespace puts the keys of all jobs into one slot, so one script can read them. */
     @Override
     public List<Future<View>> readEach(List<String> names) {
-        List<String> scriptKeys =
-                names.stream().flatMap(name -> keys(List.of(name)).stream()).toList();
+        List<String> scriptKeys = new ArrayList<>();
+        for (String job : names) {
+            scriptKeys.add(keys.ledger(job));
+            scriptKeys.add(keys.lock(job));
+        }
+        scriptKeys.add(keys.leases());
         Future<Response> replies = reads.run(LOOK_EACH, scriptKeys, List.of()).map(Objects::requireNonNull);
         return IntStream.range(0, names.size())
                 .mapToObj(i -> replies.map(all -> view(all.get(i), List.of(names.get(i)))))
@@ -165,6 +171,11 @@ public final class RedisLockStore implements LockStore {
                                 .toList());
     }
 
+    @Override
+    public Future<Void> deleteExpiredSocketLocks() {
+        return reads.run(SWEEP_LEASES, List.of(keys.leases()), List.of()).mapEmpty();
+    }
+
     private static Duration ledgerRetention(Write write) {
         return LockKeys.isChosen(write.names().get(0))
                 ? write.ttl().plus(SOCKET_LOCK_LEDGER_RETENTION)
@@ -172,9 +183,10 @@ public final class RedisLockStore implements LockStore {
     }
 
     private List<String> keys(List<String> names) {
-        List<String> all = new ArrayList<>(names.size() + 3);
+        List<String> all = new ArrayList<>(names.size() + 4);
         all.add(keys.ledger(names.get(0)));
         names.forEach(name -> all.add(keys.lock(name)));
+        all.add(keys.leases());
         return all;
     }
 

@@ -28,6 +28,11 @@ final class RedisChecksTest {
             """;
 
     @Test
+    void volatilePolicyCausesNoWarning() {
+        assertThat(troubles(HEALTHY.replace("noeviction", "volatile-lru"))).isEmpty();
+    }
+
+    @Test
     void healthyRedisCausesNoWarning() {
         assertEquals(List.of(), troubles(HEALTHY));
     }
