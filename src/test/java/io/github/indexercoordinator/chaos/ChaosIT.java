@@ -18,7 +18,7 @@ class ChaosIT {
     private static final Duration SHORT = Duration.ofSeconds(40);
 
     @ParameterizedTest
-    @EnumSource(names = "EITHER", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource
     void runsNeverOverlapAndNoTriggerIsLostUnderRandomFaults(Stores stores) throws Exception {
         long seed = new SecureRandom().nextLong();
         assertEquals(List.of(), Chaos.play(new ChaosOptions(SHORT, 3, stores, seed)), "seed " + seed);

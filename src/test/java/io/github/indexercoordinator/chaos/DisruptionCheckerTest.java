@@ -22,12 +22,12 @@ final class DisruptionCheckerTest {
 
     @ParameterizedTest
     @CsvSource({
-        "EITHER, taken, '', VIOLATION",
-        "EITHER, taken, mysql, VIOLATION",
-        "EITHER, taken, web1-mysql web2-redis-0, DOCUMENTED_EXCEPTION",
-        "EITHER, stores-silent, mysql web2, VIOLATION",
-        "EITHER, stores-silent, mysql web1-redis-0, UNAVOIDABLE",
-        "EITHER, expired, web1, UNAVOIDABLE",
+        "FALLBACK, taken, '', VIOLATION",
+        "FALLBACK, taken, mysql, VIOLATION",
+        "FALLBACK, taken, web1-mysql web2-redis-0, VIOLATION",
+        "FALLBACK, stores-silent, mysql web2, VIOLATION",
+        "FALLBACK, stores-silent, mysql web1-redis-0, UNAVOIDABLE",
+        "FALLBACK, expired, web1, UNAVOIDABLE",
         "REQUIRED, stores-silent, redis-0, VIOLATION",
         "REQUIRED, stores-silent, web1-mysql, UNAVOIDABLE",
         "REQUIRED, taken, mysql redis-0, VIOLATION",
@@ -58,13 +58,14 @@ final class DisruptionCheckerTest {
         "succeeded, web1-mysql, VIOLATION",
         "succeeded, web1, UNAVOIDABLE",
         "lock-lost, '', UNAVOIDABLE",
-        "succeeded, web1-mysql web2-redis-0, DOCUMENTED_EXCEPTION"
+        "succeeded, web1-mysql web2-redis-0, VIOLATION",
+        "succeeded, web2-mysql redis-0!, DOCUMENTED_EXCEPTION"
     })
     void repeatedRunIsAViolationUnlessAFaultExplainsIt(String outcome, String targets, Verdict verdict) {
         DisruptionChecker checker = new DisruptionChecker(
                 List.of(run(Job.PRICE, 100, "end"), run(Job.PRICE, 110, "end")),
                 List.of(line("released", "outcome=" + outcome)),
-                faults(Stores.EITHER, targets));
+                faults(Stores.FALLBACK, targets));
 
         assertThat(checker.repeats()).extracting(Finding::verdict).containsExactly(verdict);
     }
@@ -103,12 +104,13 @@ final class DisruptionCheckerTest {
                 .formatted(Instant.ofEpochSecond(102), event, 100 * SECOND, field);
     }
 
+    /** @param targets separated by spaces; a trailing {@code !} marks a data loss */
     private static FaultLog faults(Stores stores, String targets) {
         return new FaultLog(
                 stores,
                 Stream.of(targets.split(" ", -1))
                         .filter(target -> !target.isEmpty())
-                        .map(target -> new Fault(target, false, 99 * SECOND, 101 * SECOND))
+                        .map(target -> new Fault(target.replace("!", ""), target.endsWith("!"), 99 * SECOND, 101 * SECOND))
                         .toList());
     }
 }

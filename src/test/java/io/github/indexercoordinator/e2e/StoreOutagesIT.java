@@ -169,7 +169,10 @@ final class StoreOutagesIT {
                 () -> problems(node).stream()
                                 .noneMatch(problem -> problem.kind().equals("store-down"))
                         && node.http("GET", "/api/status").body().contains("web2"));
-        redis.close();
+        for (Node each : nodes) {
+            fleet.redisLink(each).refuse(true);
+            fleet.redisLink(each).reset();
+        }
 
         node.request("price", "at-the-start");
 

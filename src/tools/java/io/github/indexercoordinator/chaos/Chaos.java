@@ -69,13 +69,10 @@ public final class Chaos {
 
     private static List<String> report(Rig rig, FaultLog faults, List<String> unfinished) throws IOException {
         Checker checker = rig.checker();
-        List<String> violations = new ArrayList<>(checker.unsafeRuns((first, second) ->
-                faults.stores().optionalMysql() && faults.hasException(second.start(), second.start())));
-        int excusedConflicts = checker.unsafeRuns().size() - violations.size();
+        List<String> violations = new ArrayList<>(checker.unsafeRuns());
         violations.addAll(unfinished);
         checker.noProgress().ifPresent(violations::add);
         log(checker.summary());
-        log("overlaps and other conflicts under a documented exception: " + excusedConflicts);
         DisruptionChecker disruptions = new DisruptionChecker(checker.runs(), checker.log(), faults);
         violations.addAll(tally("needless kills", disruptions.kills()));
         violations.addAll(tally("repeated trigger ids", disruptions.repeats()));

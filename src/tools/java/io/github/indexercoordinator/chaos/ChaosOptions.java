@@ -13,9 +13,7 @@ import java.util.TreeMap;
 record ChaosOptions(Duration time, int nodes, Stores stores, long seed) {
     /** The lock stores of the fleet. */
     enum Stores {
-        /** Redis and MySQL, either of which is sufficient. Two runs may overlap in the documented cases. */
-        EITHER,
-        /** Like {@link #EITHER}, but the two stores never fail at the same time, so that there is no split. */
+        /** Redis and MySQL, with the default rule: MySQL grants a lock, and either store keeps it. */
         FALLBACK,
         /** Redis and MySQL, with MySQL required. */
         REQUIRED,
@@ -31,7 +29,7 @@ record ChaosOptions(Duration time, int nodes, Stores stores, long seed) {
         }
 
         boolean optionalMysql() {
-            return this == EITHER || this == FALLBACK;
+            return this == FALLBACK;
         }
 
         /**
@@ -44,7 +42,7 @@ record ChaosOptions(Duration time, int nodes, Stores stores, long seed) {
         }
     }
 
-    /** Reads {@code --for=SECONDS --nodes=N --stores=fallback|either|required|mysql|redlock|cluster --seed=N}. */
+    /** Reads {@code --for=SECONDS --nodes=N --stores=fallback|required|mysql|redlock|cluster --seed=N}. */
     static ChaosOptions of(String[] args) {
         Map<String, String> given = new TreeMap<>(Map.of(
                 "--for", "60", "--nodes", "3", "--stores", "required", "--seed", Long.toString(System.nanoTime())));

@@ -37,18 +37,12 @@ record Checker(List<RecordedRun> runs, List<String> log) {
 
     /** The violations that a later run cannot fix, such as overlaps. */
     List<String> unsafeRuns() {
-        return unsafeRuns((first, second) -> false);
-    }
-
-    /** Like {@link #unsafeRuns()}, but omits conflicts between two runs that {@code excused} accepts. */
-    List<String> unsafeRuns(BiPredicate<RecordedRun, RecordedRun> excused) {
         List<String> found = new ArrayList<>();
         for (int i = 0; i < runs.size(); i++) {
             RecordedRun run = runs.get(i);
             List<RecordedRun> earlier = runs.subList(0, i);
             for (RecordedRun other : earlier) {
                 conflict(other, run)
-                        .filter(what -> !excused.test(other, run))
                         .ifPresent(what -> found.add(what + ": " + other + " and " + run));
             }
             long concurrent = earlier.stream()

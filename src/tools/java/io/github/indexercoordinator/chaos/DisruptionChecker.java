@@ -33,7 +33,7 @@ record DisruptionChecker(List<RecordedRun> runs, List<String> log, FaultLog faul
          * holder.
          */
         UNAVOIDABLE,
-        /** A split or a data loss. */
+        /** A data loss. */
         DOCUMENTED_EXCEPTION
     }
 

@@ -25,7 +25,7 @@ record FaultLog(Stores stores, List<Fault> faults) {
     }
 
     /** The store that a fault's target refers to; empty if the target is a node. */
-    static String storeOf(String target) {
+    private static String storeOf(String target) {
         return target.replaceFirst("^web\\d+-?", "");
     }
 
@@ -41,7 +41,7 @@ record FaultLog(Stores stores, List<Fault> faults) {
         boolean enough =
                 switch (stores) {
                     case REQUIRED, MYSQL, CLUSTER -> usable.contains("mysql");
-                    case EITHER, FALLBACK -> usable.contains("mysql") || usable.contains("redis-0");
+                    case FALLBACK -> usable.contains("mysql") || usable.contains("redis-0");
                     case REDLOCK ->
                         usable.stream()
                                         .filter(store -> store.startsWith("redis"))
@@ -52,8 +52,8 @@ record FaultLog(Stores stores, List<Fault> faults) {
     }
 
     /**
-     * Whether a documented exception applies to this period: a split, or a data loss that no other store compensates
-     * for. Both require faults in two stores, so close together that the stores had no time to converge in between.
+     * Whether a documented exception applies to this period: a data loss that no other store compensates for. That
+     * requires faults in two stores, so close together that the stores had no time to converge in between.
      */
     boolean hasException(long start, long end) {
         return faults.stream()
@@ -65,12 +65,12 @@ record FaultLog(Stores stores, List<Fault> faults) {
         String first = storeOf(one.target);
         String second = storeOf(other.target);
         boolean close = one.from < other.until + convergence() && other.from < one.until + convergence();
-        boolean unsafe = stores.optionalMysql() || (stores == Stores.REDLOCK && (one.losesData || other.losesData));
+        boolean unsafe = (stores.optionalMysql() || stores == Stores.REDLOCK) && (one.losesData || other.losesData);
         return unsafe && close && !first.isEmpty() && !second.isEmpty() && !first.equals(second);
     }
 
     /** How long after a store's fault the stores may still differ. */
-    long convergence() {
+    private long convergence() {
         return 2 * ttl();
     }
 

@@ -34,8 +34,6 @@ final class Faults {
     private static final int LASTING_MILLIS = 15_000;
     /** The extra weight of the faults that make two optional stores disagree. */
     private static final int FALLBACK_WEIGHT = 6;
-    /** With a fallback, the length of the period in which only one of the stores fails. */
-    private static final long TURN_MICROS = 20_000_000;
 
     private static final long MICROS_BETWEEN_RESTARTS = 20_000_000;
 
@@ -51,13 +49,10 @@ final class Faults {
     private final List<Fault> repaired = new ArrayList<>();
     private long next = System.nanoTime();
     private long nextRestart;
-    private boolean mysqlsTurn;
-    private long turnEnds = Long.MAX_VALUE;
 
     Faults(Rig rig, Random random) {
         this.rig = rig;
         this.random = random;
-        mysqlsTurn = random.nextBoolean();
         kinds = new ArrayList<>(List.of(
                 new Kind("node killed", this::node, this::killNode),
                 new Kind("node frozen", this::node, this::freezeNode),
@@ -175,7 +170,7 @@ final class Faults {
         String target = kind.target().call();
         int shortest = kind.effect() == Effect.LASTING_OUTAGE ? LASTING_MILLIS : 300;
         long length = (shortest + random.nextInt(LONGEST_MILLIS)) * 1_000_000L;
-        if (hasTurn(FaultLog.storeOf(target)) && broken.add(target)) {
+        if (broken.add(target)) {
             inject(kind, target, length);
         }
     }
@@ -191,33 +186,6 @@ final class Faults {
                 return;
             }
         }
-    }
-
-    /**
-     * Whether the store may fail now. With {@link Stores#FALLBACK} the stores take turns, and a turn starts once they
-     * have had time to converge.
-     */
-    private boolean hasTurn(String store) {
-        if (rig.stores() != Stores.FALLBACK || store.isEmpty()) {
-            return true;
-        }
-        if (now() >= turnEnds) {
-            mysqlsTurn = !mysqlsTurn;
-            turnEnds = Long.MAX_VALUE;
-        }
-        String other = mysqlsTurn ? "redis-0" : "mysql";
-        long settledBefore = now() - log().convergence();
-        boolean otherIsUnsettled = Stream.concat(
-                        broken.stream(),
-                        repaired.stream()
-                                .filter(fault -> fault.until() >= settledBefore)
-                                .map(Fault::target))
-                .anyMatch(target -> FaultLog.storeOf(target).equals(other));
-        if (store.equals(other) || otherIsUnsettled) {
-            return false;
-        }
-        turnEnds = Math.min(turnEnds, now() + TURN_MICROS);
-        return true;
     }
 
     private static long now() {

@@ -202,7 +202,7 @@ final class Rig implements AutoCloseable {
 
     private String topology() {
         return switch (options.stores()) {
-            case EITHER, FALLBACK, REQUIRED -> "standalone";
+            case FALLBACK, REQUIRED -> "standalone";
             case MYSQL -> "none";
             case REDLOCK -> "redlock";
             case CLUSTER -> "cluster";
