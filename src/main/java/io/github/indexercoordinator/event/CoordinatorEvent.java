@@ -144,7 +144,7 @@ public sealed interface CoordinatorEvent {
         public String explanation() {
             if (reason == QueueReason.RECOVERY && remaining.isPresent()) {
                 return "waiting " + (remaining.get().toSeconds() + 1)
-                        + " s, because Redis has restarted or failed over, and may have lost locks that are still in use";
+                        + " s, because a lock store has restarted or failed over, and may have lost locks that are still in use";
             }
             return reason.explanation();
         }

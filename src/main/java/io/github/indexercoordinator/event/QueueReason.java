@@ -20,7 +20,7 @@ public enum QueueReason {
     DRAINING,
     /**
      * The end of the time that lock holders get to restore their locks. This wait follows when a lock store has lost
-     * its data, or has become unreachable while it may hold a run's lock.
+     * its data, or has just reconnected.
      */
     RECOVERY,
     /** A lock store that the job needs, or a node that reaches both lock stores. */
@@ -40,7 +40,7 @@ public enum QueueReason {
             case NODES -> "waiting for a node that may run it";
             case MAX_RUNS -> "waiting for a node below maxRuns";
             case DRAINING -> "waiting for a node that is not stopping";
-            case RECOVERY -> "waiting because a lock store has restarted, lost its data or become unreachable";
+            case RECOVERY -> "waiting because a lock store has restarted, reconnected or lost its data";
             case STORE -> "waiting because a node cannot use a lock store";
         };
     }

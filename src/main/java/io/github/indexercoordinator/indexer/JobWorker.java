@@ -309,7 +309,12 @@ public final class JobWorker {
             polls.schedule(PollPolicy::whileAwaitingHandoff);
         }
         if (waitsForStore()) {
-            polls.schedule(PollPolicy::whileStoreIsMissing);
+            Duration waitedForMysql = answer.ledger()
+                    .waitingSince()
+                    .filter(since -> setup.rule().lacksGrantor())
+                    .map(since -> Duration.between(since, storeTime()))
+                    .orElse(Duration.ZERO);
+            polls.schedule(policy -> policy.whileStoreIsMissing(waitedForMysql));
         }
         if (answer.kind() == Kind.WAITS && queueReason(refused.holder()) == QueueReason.GROUP && eligible()) {
             Duration nextReservation = setup.starvation().onGroupTaken(answer.ledger(), storeTime());

@@ -37,6 +37,7 @@ final class PlacementRule implements Race.Rule {
     private final BooleanSupplier draining;
     private final BooleanSupplier acquirePermit;
     private Optional<QueueReason> obstacle = Optional.empty();
+    private boolean lacksGrantor;
     private Duration delay = Duration.ZERO;
 
     PlacementRule(
@@ -66,6 +67,7 @@ final class PlacementRule implements Race.Rule {
     @Override
     public Answer decide(Ledger ledger, List<TriggerRequest> triggers, LockObservation locks, String token) {
         Answer answer = Decision.decide(ledger, triggers, locks, terms, token);
+        lacksGrantor = locks.lacksGrantor();
         boolean granted = answer.kind() == Decision.Kind.GRANTED;
         if (answer.kind() == Decision.Kind.SETTLED || answer.kind() == Decision.Kind.PAUSED) {
             missingStore.reset();
@@ -140,6 +142,11 @@ final class PlacementRule implements Race.Rule {
             return Optional.of(QueueReason.STORE);
         }
         return acquirePermit.getAsBoolean() ? Optional.empty() : Optional.of(QueueReason.MAX_RUNS);
+    }
+
+    /** Whether the last decision was made without the store that grants the locks. */
+    boolean lacksGrantor() {
+        return lacksGrantor;
     }
 
     /** Why the last decision queued a run whose locks were free; empty if it did not. */

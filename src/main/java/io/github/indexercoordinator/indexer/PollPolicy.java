@@ -126,9 +126,13 @@ record PollPolicy(Duration ttl, Duration recoveryTime, boolean receivesEvents) {
      * Polls frequently while this node holds back a run because it cannot use a lock store. No event reports that the
      * store is back, that the other nodes have lost it too, or that the time for which the run is left to them has
      * ended.
+     *
+     * @param waitedForMysql a long outage is polled less often, because it ends with a reconnect, which causes a poll
      */
-    Poll whileStoreIsMissing() {
-        return Poll.within(INTERVAL_WHILE_STORE_IS_MISSING, LOCK_JITTER_MS);
+    Poll whileStoreIsMissing(Duration waitedForMysql) {
+        Duration interval = INTERVAL_WHILE_STORE_IS_MISSING.plus(
+                shorter(waitedForMysql.abs().dividedBy(10), recoveryTime));
+        return Poll.within(interval, LOCK_JITTER_MS);
     }
 
     /**

@@ -51,7 +51,7 @@ public record Cancellation(long aboveFence, String by) {
      * @param clock the store's time, in µs since 1970
      */
     static Ledger dropPending(Ledger stored, String by, long clock) {
-        Ledger ledger = DeferredTriggers.accept(stored, clock);
+        Ledger ledger = DeferredTriggers.accept(stored);
         // A retry is planned only while settledFence equals its failed run's fencing token, so adding 1 drops it.
         long upTo = Math.max(
                 ledger.wantedFence(),

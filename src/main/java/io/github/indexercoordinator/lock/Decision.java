@@ -111,7 +111,7 @@ public final class Decision {
     private static Answer decideTriggers(
             Ledger stored, List<TriggerRequest> triggers, LockObservation locks, Terms terms, String token) {
         long clock = locks.clockMicros();
-        Ledger known = locks.lacksGrantor() ? stored : DeferredTriggers.accept(stored, clock);
+        Ledger known = locks.lacksGrantor() ? stored : DeferredTriggers.accept(stored);
         boolean running = locks.heldByLastRun() && unfinished(known);
         Demand demand = demand(known, triggers, running, locks, terms);
         Ledger ledger = demand.withDroppedSlots();
@@ -147,7 +147,8 @@ public final class Decision {
                 .collect(Collectors.partitioningBy(want -> !want.isFollowUp()
                         && want.fence() > Math.max(ledger.fence(), ledger.settledFence())
                         && demand.ids().containsKey(want.key())
-                        && !ledger.triggerIds().containsKey(want.key())
+                        && (!ledger.triggerIds().containsKey(want.key())
+                                || DeferredTriggers.isDeferred(ledger, want.key()))
                         && PartialRuns.isWhole(ledger, want.request())));
         List<Want> deferred = isDeferred.getOrDefault(true, List.of());
         Map<String, Long> ids = new LinkedHashMap<>(demand.ids());

@@ -7,13 +7,12 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The trigger ids that a node has queued without the store that grants the lock. Other nodes may reach only that store,
  * and may already have run the same ids. A ledger's {@code wantedFence} cannot be lowered, so these triggers raise it
- * only as far as any next run settles. The first decision that includes the missing store then accepts each id that is
- * still unknown.
+ * only as far as any next run settles. The first decision that includes the missing store then accepts each id that no
+ * other node has decided. The ids are among the ledger's trigger ids too, but yield to any other copy's in a merge.
  *
  * @param wants for the key of each id, the fencing token that it wants; the oldest first
  * @param newest the last of these triggers
@@ -28,13 +27,13 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
         return ledger.get(FIELD).map(LedgerField.Tagged::value).orElse(NONE);
     }
 
-    /** Queues a trigger whose id the ledger does not have. The oldest id beyond the limit counts as not yet run. */
+    /** Queues a trigger whose id the ledger does not have, or has deferred. The oldest id beyond the limit counts as not yet run. */
     static Ledger add(Ledger ledger, String key, long want, Request request, long clockMicros) {
         Map<String, Long> wants = new LinkedHashMap<>(in(ledger).wants);
         if (wants.putIfAbsent(key, want) != null) {
             return ledger;
         }
-        Ledger next = queue(ledger, 0, request);
+        Ledger next = queue(TriggerIds.add(ledger, Map.of(key, want), clockMicros), 0, request);
         if (wants.size() > TriggerIds.MAX) {
             next = queue(next, wants.remove(wants.keySet().iterator().next()), request);
         }
@@ -42,16 +41,18 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
     }
 
     /** Turns the ids that no node has decided meanwhile into ordinary triggers, and drops the others. */
-    static Ledger accept(Ledger ledger, long clockMicros) {
+    static Ledger accept(Ledger ledger) {
         DeferredTriggers deferred = in(ledger);
         if (deferred.wants.isEmpty()) {
             return ledger;
         }
         Map<String, Long> unknown = new LinkedHashMap<>(deferred.wants);
-        unknown.keySet().removeAll(ledger.triggerIds().keySet());
+        unknown.entrySet()
+                .removeIf(id -> !ledger.triggerIds()
+                        .getOrDefault(id.getKey(), id.getValue())
+                        .equals(id.getValue()));
         // The tag stays the same, so a list that another node is extending without this store wins the merge.
-        Ledger next = TriggerIds.add(ledger, unknown, clockMicros)
-                .with(FIELD, ledger.get(FIELD).orElseThrow().fence(), NONE);
+        Ledger next = ledger.with(FIELD, ledger.get(FIELD).orElseThrow().fence(), NONE);
         long want = unknown.values().stream().reduce(0L, Math::max);
         boolean isServed = want <= ledger.settledFence()
                 || (want <= ledger.fence() && ledger.hasPendingRun() && !ledger.hasQueuedTrigger());
@@ -70,6 +71,7 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
         String key = TriggerRequest.key(ledger.nextTrigger().triggerId());
         return ledger.hasQueuedTrigger()
                 && wants.containsKey(key)
+                && !isDeferred(ledger, key)
                 && ledger.triggerIds().getOrDefault(key, Long.MAX_VALUE) <= ledger.fence();
     }
 
@@ -82,8 +84,20 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
         return ledger.requested(Math.max(want, used + 1), request);
     }
 
-    Optional<Long> wantOf(String key) {
-        return Optional.ofNullable(wants.get(key));
+    /** Whether the ledger has this id only as a deferred one. */
+    static boolean isDeferred(Ledger ledger, String key) {
+        Long want = in(ledger).wants.get(key);
+        return want != null && want.equals(ledger.triggerIds().get(key));
+    }
+
+    /** Merges the fencing tokens that an id wants in two ledgers, both of which have it. */
+    static long mergeWants(String key, Ledger one, Ledger other) {
+        long first = one.triggerIds().getOrDefault(key, 0L);
+        long second = other.triggerIds().getOrDefault(key, 0L);
+        if (first == second || isDeferred(one, key) == isDeferred(other, key)) {
+            return Math.max(first, second);
+        }
+        return isDeferred(one, key) ? second : first;
     }
 
     private JsonObject toJson() {

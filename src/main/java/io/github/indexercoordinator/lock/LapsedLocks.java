@@ -37,7 +37,9 @@ public record LapsedLocks(LockStores stores, Duration ttl, BootClock clock) {
 
     private List<String> candidates(List<String> names, Map<LockStore, View> views) {
         Optional<View> inMysql = stores.grantor().map(views::get);
-        Optional<View> inRedis = stores.keeper().map(views::get);
+        Optional<View> inRedis = stores.keeper()
+                .filter(redis -> redis.timeSinceDataLoss().compareTo(ttl) >= 0)
+                .map(views::get);
         if (inMysql.isEmpty()) {
             return List.of();
         }

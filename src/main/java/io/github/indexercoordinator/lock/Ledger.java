@@ -80,9 +80,7 @@ public record Ledger(
 
     /** The lowest fencing token of a run that serves the trigger with this id; empty if the id is unknown. */
     public Optional<Long> wantOf(String triggerId) {
-        String key = TriggerRequest.key(triggerId);
-        return Optional.ofNullable(triggerIds.get(key))
-                .or(() -> DeferredTriggers.in(this).wantOf(key));
+        return Optional.ofNullable(triggerIds.get(TriggerRequest.key(triggerId)));
     }
 
     /** The lowest fencing token of a run that serves every trigger, including the {@link DeferredTriggers}. */
@@ -135,7 +133,8 @@ public record Ledger(
         Map<String, Stored> newestFields = new HashMap<>(fields);
         other.fields.forEach((name, stored) -> newestFields.merge(name, stored, Stored::merge));
         Map<String, Long> allIds = new HashMap<>(triggerIds);
-        other.triggerIds.forEach((id, want) -> allIds.merge(id, want, Math::max));
+        other.triggerIds.forEach((id, want) -> allIds.merge(
+                id, want, (own, same) -> own.equals(same) ? own : DeferredTriggers.mergeWants(id, this, other)));
         return new Ledger(
                 last.merge(other.last),
                 Math.max(wantedFence, other.wantedFence),

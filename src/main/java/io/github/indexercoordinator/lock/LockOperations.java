@@ -166,6 +166,18 @@ public record LockOperations(LockStores stores) {
                         .toList());
     }
 
+    /** The named socket locks that have lapsed in MySQL, at most {@link Limits#DOOR_LOCKS_SHOWN}. */
+    public Future<List<LockStatus>> lapsedSocketLocks() {
+        return stores.grantor()
+                .map(LockStore::lapsedSocketLocks)
+                .orElseGet(() -> Future.succeededFuture(List.of()))
+                .compose(names -> Future.all(names.stream()
+                                .limit(Limits.DOOR_LOCKS_SHOWN)
+                                .map(this::status)
+                                .toList())
+                        .map(all -> all.<LockStatus>list()));
+    }
+
     /** Pauses a job, replacing any earlier pause. A run in progress continues. */
     public Future<Changed> pause(String job, Pause.Order order) {
         return change(

@@ -160,11 +160,19 @@ public record LockStores(List<Member> members, int quorum) {
                 .min(Comparator.naturalOrder());
     }
 
-    /** Explains the wait after a Redis restart; empty if no store is waiting. */
+    /** Explains the wait after a store may have lost its data; empty if no store is waiting. */
     public Optional<String> restartWait(Duration ttl) {
         return restartWaitLeft(ttl)
-                .map(left -> "Redis has restarted or failed over, and may have lost locks that are still in use;"
-                        + " it grants new locks in " + (left.toSeconds() + 1) + " s");
+                .map(left -> (isRedisWaiting(ttl)
+                                ? "Redis has restarted or failed over"
+                                : "MySQL has moved to another server")
+                        + ", and may have lost locks that are still in use;" + " it grants new locks in "
+                        + (left.toSeconds() + 1) + " s");
+    }
+
+    private boolean isRedisWaiting(Duration ttl) {
+        return grantor().isEmpty()
+                && inWriteOrder().stream().anyMatch(store -> store.publishesEvents() && !knowsAllLeases(store, ttl));
     }
 
     /**

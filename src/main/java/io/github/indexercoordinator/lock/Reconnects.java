@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,8 +110,12 @@ public final class Reconnects {
         List<LockStore> recovered = responding.stream()
                 .filter(store -> recoveryLeft(store.name(), recoveryTime, now).isEmpty())
                 .toList();
+        // The holder of an unfinished run may reach only the store that has granted its locks.
+        Predicate<LockStore> needed = last.fence() > 0 && last.info().endedAtMillis() == 0
+                ? store -> race.stores().grantNeeds(store, race.terms())
+                : race.terms()::requires;
         boolean enough = race.stores().enough(recovered)
-                && responding.stream().filter(race.terms()::requires).allMatch(recovered::contains);
+                && responding.stream().filter(needed).allMatch(recovered::contains);
         if (enough || !mayHaveHolder(last, race.claim().token(), now)) {
             return Optional.empty();
         }

@@ -110,7 +110,8 @@ final class DisruptionCheckerTest {
                 stores,
                 Stream.of(targets.split(" ", -1))
                         .filter(target -> !target.isEmpty())
-                        .map(target -> new Fault(target.replace("!", ""), target.endsWith("!"), 99 * SECOND, 101 * SECOND))
+                        .map(target ->
+                                new Fault(target.replace("!", ""), target.endsWith("!"), 99 * SECOND, 101 * SECOND))
                         .toList());
     }
 }

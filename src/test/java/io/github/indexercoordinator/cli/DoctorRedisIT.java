@@ -112,17 +112,17 @@ final class DoctorRedisIT extends OneRedis {
         try (RedisProcess managed =
                 new RedisProcess("--rename-command", "CONFIG", "", "--maxmemory-policy", "allkeys-lru").start()) {
             String redis = "redis: { uris: [" + managed.uri() + "] }";
-            String mysql = "\nmysql: { uri: 'mysql://test@127.0.0.1:%d/locks', required: %s }";
+            String mysql = "\nmysql: { uri: 'mysql://test@127.0.0.1:%d/locks' }";
 
             assertThat(doctor(redis))
                     .contains("managed service", "parameter group", "configure MySQL")
                     .doesNotContain("CONFIG SET");
-            assertThat(doctor(redis + mysql.formatted(Ports.free(), false)))
-                    .contains("set mysql.required: true")
+            assertThat(doctor(redis.replace("] }", "], required: true }") + mysql.formatted(Ports.free())))
+                    .contains("remove redis.required")
                     .doesNotContain("configure MySQL");
-            assertThat(doctor(redis + mysql.formatted(Ports.free(), true)))
+            assertThat(doctor(redis + mysql.formatted(Ports.free())))
                     .containsPattern("ok +redis +appendonly is off")
-                    .doesNotContain("mysql.required: true", "CONFIG SET");
+                    .doesNotContain("redis.required", "CONFIG SET");
         }
     }
 

@@ -74,15 +74,11 @@ final class ExecFallbackIT extends TwoStores {
     }
 
     @Test
-    void execLocksInRedisWhileMysqlDoesNotRespond() throws Exception {
+    void execStartsNothingWhileMysqlDoesNotRespond() throws Exception {
         mariadb.freeze();
-        CompletableFuture<CommandResult> exec = site.typeInBackground("exec -q price -- work");
-        Command command = site.launcher.next();
-        assertTrue(inRedis("price").startsWith("web1:"));
-        command.exit(0);
-        CommandResult result = ended(exec);
-        assertEquals(0, result.exitCode());
-        assertEquals("", result.err());
+        CommandResult result = ended(site.typeInBackground("exec -q price -- work"));
+        assertEquals(69, result.exitCode());
+        assertTrue(result.err().contains("MySQL, which grants the locks, is unavailable"), result.err());
         assertEquals("null", inRedis("price"));
     }
 

@@ -8,7 +8,6 @@ import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +38,7 @@ final class BackupLockIT {
     @ParameterizedTest
     @ValueSource(strings = {"MariaDB", "MySQL 8.4"})
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void mysqlSessionsStayBoundedAndJobsRunOnRedisDuringABackupLock(String product) throws Exception {
+    void mysqlSessionsStayBoundedAndTriggersWaitDuringABackupLock(String product) throws Exception {
         try (MariadbProcess server = product.equals("MariaDB") ? new MariadbProcess() : MariadbProcess.mysql84();
                 RedisProcess redis = new RedisProcess().start();
                 MysqlProbe backup = new MysqlProbe(vertx, server.start().uri("shop"))) {
@@ -53,21 +52,18 @@ final class BackupLockIT {
                 nodes.get(0).request("long", "before");
                 backup.query("FLUSH TABLES WITH READ LOCK");
                 awaitMysqlGauge(nodes, 0);
-                for (Node node : nodes) {
-                    node.awaitOutageOfAllNodes();
-                }
                 long recoveries = mysqlRecoveries(nodes);
 
-                int peak = peakSessionsWhileRunningJobs(nodes, backup);
+                int peak = peakSessionsWhileTriggering(nodes, backup);
 
-                System.out.printf(
-                        "%s: at most %d sessions, %d runs%n", product, peak, fleet.count("released", "price"));
+                System.out.printf("%s: at most %d sessions%n", product, peak);
+                assertThat(fleet.count("lock-won", "price")).isZero();
                 // A session that is being closed can still be listed together with its replacement.
                 assertThat(peak).isLessThanOrEqualTo(NODES * (SESSIONS_PER_NODE + 1));
                 assertThat(mysqlRecoveries(nodes)).isEqualTo(recoveries);
                 backup.query("UNLOCK TABLES");
                 awaitMysqlGauge(nodes, 1);
-                assertThat(run(nodes.get(1), "after")).containsExactly("redis", "mysql");
+                eventually("the queued run has started", () -> fleet.count("lock-won", "price") == 1);
                 assertThat(fleet.count("lock-lost", "long")).isZero();
             } finally {
                 fleet.stop();
@@ -75,26 +71,17 @@ final class BackupLockIT {
         }
     }
 
-    private static int peakSessionsWhileRunningJobs(List<Node> nodes, MysqlProbe backup) throws Exception {
+    private static int peakSessionsWhileTriggering(List<Node> nodes, MysqlProbe backup) throws Exception {
         long end = System.nanoTime() + LOCKED_FOR.toNanos();
         EventLog holder = nodes.get(0).events();
         int peak = 0;
         for (int round = 0; System.nanoTime() < end; round++) {
-            assertThat(run(nodes.get(round % NODES), "round-" + round)).containsExactly("redis");
+            JsonObject decision = nodes.get(round % NODES).request("price", "round-" + round);
+            assertThat(decision.getString("event")).as(decision.encode()).isEqualTo("queued");
             peak = Math.max(peak, backup.otherSessions().size());
             holder.await(holder.count("heartbeat", "long") + 2, "heartbeat", "long");
         }
         return peak;
-    }
-
-    /** Runs a job to its end, and returns the stores that held its lock. */
-    private static JsonArray run(Node node, String triggerId) throws Exception {
-        int earlier = node.events().count("released", "price");
-        JsonObject decision = node.request("price", triggerId);
-        assertThat(decision.getString("event")).as(decision.encode()).isEqualTo("lock-won");
-        node.command("price").exit(0);
-        node.events().await(earlier + 1, "released", "price");
-        return decision.getJsonArray("stores");
     }
 
     private static long mysqlRecoveries(List<Node> nodes) {

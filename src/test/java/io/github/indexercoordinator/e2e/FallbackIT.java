@@ -129,7 +129,7 @@ final class FallbackIT {
         node.events().first("store-down", null);
         awaitRenewalAfter(node, TTL.plusSeconds(1));
         assertFalse(command.stopped().isComplete(), "the run was ended although Redis held it");
-        assertEquals(REDIS, node.request("stock", "t-2").getJsonArray("stores"));
+        assertEquals("queued", node.request("stock", "t-2").getString("event"));
         MARIADB.start();
         node.events().first("store-up", null);
         command.exit(0);

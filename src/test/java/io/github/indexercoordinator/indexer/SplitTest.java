@@ -7,6 +7,7 @@ import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStores;
+import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.testing.Eventually;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.nio.file.Path;
@@ -197,6 +198,62 @@ final class SplitTest {
 
         assertThat(fleet.published("lock-won", "triggerId")).containsExactly("t1");
         assertThat(fleet.operations().status("feed").result().isSettled("t2")).isTrue();
+    }
+
+    @Test
+    void idThatWaitsForMysqlIsStoredWhereEveryReleaseLooksForDuplicates() {
+        fleet.mysql.unreachable = true;
+
+        web1.trigger("export", "t1");
+
+        assertThat(fleet.ledgerIn(fleet.redis, "export").triggerIds()).containsKey(TriggerRequest.key("t1"));
+    }
+
+    @Test
+    void idThatRanOnTheOtherSideDoesNotRunAgainAfterItWasQueuedTwice() {
+        split(web1, web2);
+        web2.trigger("export", "slot");
+        fleet.finish(0);
+        web1.trigger("export", "slot");
+        fleet.advanceSeconds(5);
+        web1.trigger("export", "slot");
+
+        heal();
+        fleet.advanceSeconds(TEN_TTLS);
+        web1.trigger("export", "slot");
+
+        assertThat(fleet.runs()).containsExactly("web2");
+    }
+
+    @Test
+    void holderWithoutRedisGetsTimeToStoreItsResultAfterAMysqlOutage() {
+        web1.toRedis.down = true;
+        web1.trigger("price", "slot");
+        fleet.advanceSeconds(1);
+        fleet.mysql.unreachable = true;
+        fleet.finish(0);
+        fleet.advanceSeconds(100);
+
+        web1.toMysql.down = true;
+        fleet.mysql.unreachable = false;
+        web2.worker("price").onReconnected("mysql");
+        fleet.advanceSeconds(3);
+        web1.toMysql.down = false;
+        fleet.advanceSeconds(TEN_TTLS);
+
+        assertThat(fleet.runs()).containsExactly("web1");
+    }
+
+    @Test
+    void queuedJobPollsLessOftenAsAMysqlOutageLasts() {
+        fleet.mysql.unreachable = true;
+        web1.trigger("feed", "t1");
+        fleet.advanceSeconds(TEN_TTLS);
+        int before = fleet.redis.requests.get();
+
+        fleet.advanceSeconds(TEN_TTLS);
+
+        assertThat(fleet.redis.requests.get() - before).isLessThan(TEN_TTLS / 2);
     }
 
     @Test

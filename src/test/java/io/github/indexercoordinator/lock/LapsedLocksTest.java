@@ -72,6 +72,18 @@ final class LapsedLocksTest {
     }
 
     @Test
+    void sweepFreesALapsedSocketLockThatRedisShowsAsFree() {
+        takeInMysql("app_lock:dead", TTL);
+        takeInMysql("app_lock:alive", TTL);
+        time.advance(TTL);
+        redis.setLock("app_lock:alive", OTHER_NODE, TTL);
+
+        var unused = new LapsedLocks(both, TTL, time).clearSocketLocks();
+
+        assertThat(mysql.lapsedSocketLocks().result()).containsExactly("app_lock:alive");
+    }
+
+    @Test
     void reservationExpiresWithoutRedis() {
         Contender node = new Contender("web3", time, both, job -> job.yieldsTo = List.of(Reservation.FLEET));
         takeInMysql(Reservation.FLEET, ofSeconds(5));

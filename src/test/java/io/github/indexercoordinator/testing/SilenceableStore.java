@@ -81,6 +81,11 @@ public final class SilenceableStore implements LockStore {
     }
 
     @Override
+    public Future<List<String>> lapsedSocketLocks() {
+        return unreachable ? Future.failedFuture("no answer") : store.lapsedSocketLocks();
+    }
+
+    @Override
     public Future<Void> clearLapse(String lock, Lapse seen) {
         return unreachable ? Future.failedFuture("no answer") : store.clearLapse(lock, seen);
     }

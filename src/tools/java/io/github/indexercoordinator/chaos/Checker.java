@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -42,8 +41,7 @@ record Checker(List<RecordedRun> runs, List<String> log) {
             RecordedRun run = runs.get(i);
             List<RecordedRun> earlier = runs.subList(0, i);
             for (RecordedRun other : earlier) {
-                conflict(other, run)
-                        .ifPresent(what -> found.add(what + ": " + other + " and " + run));
+                conflict(other, run).ifPresent(what -> found.add(what + ": " + other + " and " + run));
             }
             long concurrent = earlier.stream()
                     .filter(other -> other.process().equals(run.process()) && other.activeAt(run.start()))

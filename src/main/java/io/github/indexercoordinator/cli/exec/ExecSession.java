@@ -268,10 +268,7 @@ public final class ExecSession implements Exec.Workload {
         if (result instanceof Result.Unanswered unanswered) {
             throw new CommandFailure(
                     ExitCode.UNAVAILABLE,
-                    unanswered
-                            .reason()
-                            .map(reason -> "no lock store is available: " + reason)
-                            .orElse(outageReason));
+                    unanswered.reason().map(reason -> "cannot lock: " + reason).orElse(outageReason));
         }
         return signalled;
     }

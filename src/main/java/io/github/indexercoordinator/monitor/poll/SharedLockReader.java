@@ -8,6 +8,7 @@ import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.monitor.fleet.snapshot.SharedLocks;
 import io.github.indexercoordinator.store.LedgerCache;
+import io.github.indexercoordinator.store.redis.RedisLockStore;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -49,7 +50,7 @@ final class SharedLockReader {
                         cached -> cached.holder().isPresent() || needed.contains(cached.name())
                                 ? Duration.ZERO
                                 : idleMaxAge)
-                .map(entries -> {
+                .compose(entries -> {
                     Map<String, LockStatus> read = new LinkedHashMap<>();
                     entries.forEach((name, entry) -> {
                         if (entry.status().succeeded()) {
@@ -57,8 +58,20 @@ final class SharedLockReader {
                         }
                     });
                     read.computeIfPresent(Deployment.LOCK, (name, lock) -> withLastDeployment(lock));
-                    return new SharedLocks(read);
+                    return addLapsedSocketLocks(read);
                 });
+    }
+
+    /** They are read only while Redis does not respond, because nodes otherwise free them. */
+    private Future<SharedLocks> addLapsedSocketLocks(Map<String, LockStatus> read) {
+        boolean lacksRedis =
+                read.values().stream().anyMatch(lock -> lock.storeErrors().containsKey(RedisLockStore.NAME));
+        Future<List<LockStatus>> lapsed =
+                lacksRedis ? locks.lapsedSocketLocks().otherwise(List.of()) : Future.succeededFuture(List.of());
+        return lapsed.map(found -> {
+            found.forEach(lock -> read.put(lock.name(), lock));
+            return new SharedLocks(read);
+        });
     }
 
     private static boolean mayWait(JobStatus job) {

@@ -52,7 +52,7 @@ final class HungExecRule implements HealthRule {
     }
 
     /** The argument for the {@code release} command. Revoking one lock of an exec revokes all of them. */
-    private static String releaseArgument(String lock, FleetSnapshot fleet) {
+    static String releaseArgument(String lock, FleetSnapshot fleet) {
         if (lock.equals(Deployment.LOCK)) {
             return fleet.jobs().stream()
                     .filter(job -> job.lock().holder().isPresent())
@@ -60,8 +60,7 @@ final class HungExecRule implements HealthRule {
                     .findFirst()
                     .orElse("JOB");
         }
-        return fleet.configuration().indexers().containsKey(lock)
-                ? lock
-                : "--group=" + lock.substring(IndexerSettings.lockName("").length());
+        String groupPrefix = IndexerSettings.lockName("");
+        return lock.startsWith(groupPrefix) ? "--group=" + lock.substring(groupPrefix.length()) : lock;
     }
 }

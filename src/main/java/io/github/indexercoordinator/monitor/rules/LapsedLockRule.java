@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.monitor.rules;
 
-import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -18,8 +17,6 @@ import java.util.Set;
  * still alive. A run with several locks is reported once.
  */
 final class LapsedLockRule implements HealthRule {
-    private static final String GROUP_PREFIX = IndexerSettings.lockName("");
-
     @Override
     public ProblemKind kind() {
         return ProblemKind.BLOCKED;
@@ -46,19 +43,10 @@ final class LapsedLockRule implements HealthRule {
                         kind(),
                         subject,
                         subject + " stays locked: its run on " + node + " has stopped renewing the lock in MySQL,"
-                                + " and only Redis, which is unavailable, can show whether it has ended",
+                                + " and only Redis can show whether it has ended, but is unavailable to "
+                                + StoreDownRule.reader(fleet),
                         "Restore Redis. Or check that " + node + " is off, and then: indexer-coordinator release "
-                                + target(lock.name(), fleet) + " --force --now")
+                                + HungExecRule.releaseArgument(lock.name(), fleet) + " --force --now")
                 .withSince(fleet.at().plus(holder.remainingTtl().orElseThrow()));
-    }
-
-    /** The arguments with which {@code release} frees this lock. Any of its jobs stands for a deployment. */
-    private static String target(String lock, FleetSnapshot fleet) {
-        if (lock.equals(Deployment.LOCK)) {
-            return fleet.configuration().indexers().keySet().stream()
-                    .findFirst()
-                    .orElse("JOB");
-        }
-        return lock.startsWith(GROUP_PREFIX) ? "--group " + lock.substring(GROUP_PREFIX.length()) : lock;
     }
 }

@@ -65,7 +65,7 @@ public final class StoreDownRule implements HealthRule {
         return " is unavailable to " + reader(fleet);
     }
 
-    private static String reader(FleetSnapshot fleet) {
+    static String reader(FleetSnapshot fleet) {
         return fleet.observer().isPresent() ? fleet.configuration().node() : "this host";
     }
 

@@ -25,8 +25,8 @@ record PersistenceAdvice(ConfigCommand config, OtherStores others) {
     /** The other stores that also hold the locks. */
     enum OtherStores {
         NONE,
-        OPTIONAL_MYSQL,
-        REQUIRED_MYSQL,
+        MYSQL_BEHIND_REQUIRED_REDIS,
+        MYSQL,
         REDLOCK
     }
 
@@ -36,7 +36,7 @@ record PersistenceAdvice(ConfigCommand config, OtherStores others) {
      */
     static Future<PersistenceAdvice> read(RedisLink redis, RedisFacts facts, Configuration configuration) {
         OtherStores others = otherStores(configuration);
-        if (!facts.is("aof_enabled", "0") || others == OtherStores.REQUIRED_MYSQL) {
+        if (!facts.is("aof_enabled", "0") || others == OtherStores.MYSQL) {
             return Future.succeededFuture(new PersistenceAdvice(ConfigCommand.DENIED, others));
         }
         return redis.send(Request.cmd(Command.CONFIG).arg("GET").arg("appendonly"))
@@ -57,12 +57,14 @@ record PersistenceAdvice(ConfigCommand config, OtherStores others) {
         }
         return configuration
                 .mysql()
-                .map(mysql -> mysql.required() ? OtherStores.REQUIRED_MYSQL : OtherStores.OPTIONAL_MYSQL)
+                .map(mysql -> mysql.required() || !configuration.redis().required()
+                        ? OtherStores.MYSQL
+                        : OtherStores.MYSQL_BEHIND_REQUIRED_REDIS)
                 .orElse(OtherStores.NONE);
     }
 
     Finding withoutAppendOnlyFile() {
-        if (others == OtherStores.REQUIRED_MYSQL) {
+        if (others == OtherStores.MYSQL) {
             return Finding.ok(REDIS, "appendonly is off, but MySQL also holds every lock; a crash can lose history");
         }
         String onOwnServer =
@@ -83,7 +85,7 @@ record PersistenceAdvice(ConfigCommand config, OtherStores others) {
 
     Finding withUnknownPersistence() {
         String unknown = "cannot check persistence, because INFO does not report it";
-        if (others == OtherStores.REQUIRED_MYSQL) {
+        if (others == OtherStores.MYSQL) {
             return Finding.ok(REDIS, unknown + "; MySQL also holds every lock");
         }
         return Finding.warning(REDIS, unknown, "check the server's settings. " + onManagedService());
@@ -93,9 +95,9 @@ record PersistenceAdvice(ConfigCommand config, OtherStores others) {
         String enable = "On a managed service, enable persistence if it is offered";
         String replica = enable + ", or use a replica with automatic failover. To keep every lock, ";
         return switch (others) {
-            case NONE -> replica + "configure MySQL with mysql.required: true" + Warning.STOP_NODES_FIRST;
-            case OPTIONAL_MYSQL -> replica + "set mysql.required: true" + Warning.STOP_NODES_FIRST;
-            case REQUIRED_MYSQL, REDLOCK -> enable + "; without it, the other servers still hold the locks";
+            case NONE -> replica + "configure MySQL" + Warning.STOP_NODES_FIRST;
+            case MYSQL_BEHIND_REQUIRED_REDIS -> replica + "remove redis.required" + Warning.STOP_NODES_FIRST;
+            case MYSQL, REDLOCK -> enable + "; without it, the other servers still hold the locks";
         };
     }
 }

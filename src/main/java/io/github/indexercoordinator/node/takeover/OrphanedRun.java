@@ -9,6 +9,7 @@ import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.store.link.DatabaseSessions;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Leftovers;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
+import io.github.indexercoordinator.store.mysql.MysqlLockStore;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -30,13 +31,15 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * A run whose node process has exited. Successive calls of {@link #advance} verify that the run's processes have
- * exited, then that its SQL statements have ended, and then free its locks. Calls must not overlap.
+ * exited, then that its SQL statements have ended, and then free its locks. Locks that are left to expire
+ * are still freed once they have lapsed in MySQL, so that they need not wait for Redis. Calls must not overlap.
  */
 final class OrphanedRun {
     static final String TURNED_OFF = "earlyTakeover is false";
 
     private static final Logger LOG = LoggerFactory.getLogger(OrphanedRun.class);
     private static final Duration LOG_WAIT_AFTER = Duration.ofSeconds(3);
+    private static final Duration LAPSE_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final int EMPTY_SEARCHES = 3;
     /**
      * A session must be seen idle this many times, because it also appears idle between two statements that its client
@@ -58,6 +61,9 @@ final class OrphanedRun {
     private String waitsFor = "its processes to exit";
     private boolean waitLogged;
     private boolean finished;
+
+    /** When to check next whether the locks have lapsed; null unless they are left to expire. */
+    private @Nullable Duration lapseCheckAt;
 
     /**
      * The services that the restarted node provides.
@@ -90,6 +96,9 @@ final class OrphanedRun {
 
     /** Takes the next step. After a failure, call it again. */
     Future<?> advance(ProcessTable processes) {
+        if (lapseCheckAt != null) {
+            return node.clock().now().compareTo(lapseCheckAt) < 0 ? Future.succeededFuture() : freeIfLapsed();
+        }
         Duration waited = node.clock().now().minus(foundAt);
         if (!waitLogged && !freed && waited.compareTo(LOG_WAIT_AFTER) > 0) {
             waitLogged = true;
@@ -239,7 +248,32 @@ final class OrphanedRun {
 
     private Future<Void> leaveToExpire(String reason) {
         log().log("no early takeover for a run of this node's previous process: {}", reason);
-        return finish();
+        if (emptySearches < EMPTY_SEARCHES || node.locks().stores().grantor().isEmpty()) {
+            return finish();
+        }
+        lapseCheckAt = node.clock().now();
+        return Future.succeededFuture();
+    }
+
+    private Future<Void> freeIfLapsed() {
+        Duration readAt = node.clock().now();
+        lapseCheckAt = readAt.plus(LAPSE_CHECK_INTERVAL);
+        return node.locks().status(run.job()).compose(status -> {
+            List<Holder> held = locksIn(status);
+            if (held.stream().anyMatch(holder -> wasRenewedAfterRecord(holder, readAt))) {
+                return finish();
+            }
+            if (held.isEmpty()) {
+                return status.storeErrors().containsKey(MysqlLockStore.NAME) ? Future.succeededFuture() : finish();
+            }
+            return held.stream().allMatch(Holder::hasLapsed)
+                            && !status.storeErrors().isEmpty()
+                    ? node.locks()
+                            .expire(run.locks(), held.get(0).ownerToken())
+                            .onSuccess(sent -> node.onFreed().accept(run))
+                            .mapEmpty()
+                    : Future.succeededFuture();
+        });
     }
 
     private Future<Void> finish() {

@@ -71,6 +71,14 @@ public final class MemoryLockStore implements LockStore {
     }
 
     @Override
+    public synchronized Future<List<String>> lapsedSocketLocks() {
+        return namedSocketLocks()
+                .map(names -> names.stream()
+                        .filter(name -> lock(name).lapse().isPresent())
+                        .toList());
+    }
+
+    @Override
     public synchronized Future<Void> clearLapse(String name, Lapse seen) {
         if (lock(name).lapse().equals(Optional.of(seen))) {
             locks.remove(name);

@@ -121,25 +121,26 @@ final class TwoStoresTest {
                 .containsExactly(Problem.Severity.WARNING, Problem.Severity.CRITICAL);
     }
 
-    @Test
-    void runThatVanishedWithRedisIsNotifiedUntilItsLockIsFree() {
+    @ParameterizedTest
+    @ValueSource(strings = {"feed", "app_lock:report"})
+    void runThatVanishedWithRedisIsNotifiedUntilItsLockIsFree(String lock) {
         pass(30);
         for (Node node : running) {
             String owner = "web9:1:0000000000000009";
-            Write take = new Write(List.of("feed"), "", "", owner, owner, Duration.ofSeconds(60), Optional.empty());
+            Write take = new Write(List.of(lock), "", "", owner, owner, Duration.ofSeconds(60), Optional.empty());
             answer(node.toMysql.locks.write(take.relyingOnRedis(true)));
             node.lose(node.toRedis);
         }
-        pass(90);
-        Problem.Key blocked = new Problem.Key("blocked", "feed");
+        pass(150);
+        Problem.Key blocked = new Problem.Key("blocked", lock);
 
         assertThat(opened)
                 .filteredOn(problem -> problem.key().equals(blocked))
                 .singleElement()
                 .returns(Problem.Severity.CRITICAL, Problem::severity)
                 .extracting(Problem::remedy)
-                .isEqualTo("Restore Redis. Or check that web9 is off, and then:"
-                        + " indexer-coordinator release feed --force --now");
+                .isEqualTo("Restore Redis. Or check that web9 is off, and then:" + " indexer-coordinator release "
+                        + lock + " --force --now");
 
         running.forEach(node -> node.toMysql.locks.forget());
         pass(90);

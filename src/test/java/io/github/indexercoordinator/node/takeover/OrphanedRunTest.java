@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.guard.ProcessTable;
 import io.github.indexercoordinator.guard.RunProcessIds;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.store.link.DatabaseSessions.Session;
@@ -87,6 +88,13 @@ final class OrphanedRunTest {
         return redis.owner("dump").isEmpty();
     }
 
+    private void assertFinishesWhenTheLockExpires(OrphanedRun run) {
+        time.advance(TTL);
+        var unused = run.advance(new ProcessTable(proc));
+        assertThat(run.isFinished()).isTrue();
+        assertThat(announced).isEmpty();
+    }
+
     private void write(String file, String text) throws IOException {
         Files.createDirectories(requireNonNull(proc.resolve(file).getParent()));
         Files.writeString(proc.resolve(file), text);
@@ -109,6 +117,21 @@ final class OrphanedRunTest {
         assertThat(database.killedLater)
                 .singleElement()
                 .satisfies(left -> assertThat(left.sessions()).containsExactly(OWN));
+    }
+
+    @Test
+    void lockThatIsLeftToExpireIsFreedOnceItHasLapsedWithoutRedis() {
+        Write renewal = new Write(List.of("dump"), "", "", TOKEN, TOKEN, TTL, Optional.empty());
+        var unused = mysql.write(renewal.relyingOnRedis(true));
+        redis.unreachable = true;
+        OrphanedRun run = orphan(OrphanedRun.TURNED_OFF);
+        assertThat(frees(run)).isFalse();
+        assertThat(mysql.owner("dump")).isEqualTo(TOKEN);
+
+        time.advance(TTL);
+        assertThat(frees(run)).isTrue();
+
+        assertThat(mysql.owner("dump")).isEmpty();
     }
 
     @Test
@@ -163,7 +186,7 @@ final class OrphanedRunTest {
         database.sessions.clear();
         assertThat(frees(run)).isFalse();
         assertThat(database.killed).containsExactly(OWN);
-        assertThat(run.isFinished()).isTrue();
+        assertFinishesWhenTheLockExpires(run);
     }
 
     @Test
@@ -174,7 +197,7 @@ final class OrphanedRunTest {
         assertThat(frees(run)).isFalse();
         database.sessions.clear();
         assertThat(frees(run)).isFalse();
-        assertThat(run.isFinished()).isTrue();
+        assertFinishesWhenTheLockExpires(run);
     }
 
     @Test
@@ -184,7 +207,7 @@ final class OrphanedRunTest {
         OrphanedRun run = orphan("");
         assertThat(frees(run)).isFalse();
         assertThat(database.killed).isEmpty();
-        assertThat(run.isFinished()).isTrue();
+        assertFinishesWhenTheLockExpires(run);
     }
 
     @Test

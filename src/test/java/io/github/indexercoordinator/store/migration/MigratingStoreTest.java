@@ -45,6 +45,7 @@ final class MigratingStoreTest {
     void migratingStoreForwardsEverythingButReads() throws Exception {
         Delegate<LockStore> inner = new Delegate<>(
                 LockStore.class,
+                new LockStore.Lapse(7, Optional.empty()),
                 new LockStore.Write(List.of("a"), "old", "new", "token", "", Duration.ZERO, Optional.empty()));
         Format1Source unread = new Delegate<>(Format1Source.class).instance();
 

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.testing.Delegate;
 import io.github.indexercoordinator.testing.SilenceableStore;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,7 +40,7 @@ final class DatabaseTaggingStoreTest {
     /** {@code publishesEvents} and {@code dataAge} are not forwarded, because MySQL uses their defaults. */
     @Test
     void taggingStoreForwardsCallsThatConcernNoLedger() throws Exception {
-        Delegate<LockStore> inner = new Delegate<>(LockStore.class);
+        Delegate<LockStore> inner = new Delegate<>(LockStore.class, new LockStore.Lapse(7, Optional.empty()));
 
         inner.assertReceivesAllExcept(
                 new DatabaseTaggingStore(inner.instance(), "shop"),

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The locks of the groups, and those of a waiting or running deployment.
+ * The locks of the groups, those of a waiting or running deployment, and the named socket locks that wait for Redis.
  *
  * @param byName lacks the locks that no store returned
  */
