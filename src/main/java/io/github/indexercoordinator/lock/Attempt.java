@@ -127,7 +127,7 @@ final class Attempt {
         race.covered().record(triggers, answer, obstacles);
         if (!reliesOnFreeLock(answer, locks)) {
             race.recovery().reset();
-            return write(answer, reading);
+            return hasLostOwnRun(reading) ? refuseDuringOwnRun(answer, reading) : write(answer, reading);
         }
         Optional<Duration> wait = waitForHolders(reading, writable);
         if (wait.isPresent()) {
@@ -399,12 +399,31 @@ final class Attempt {
                 .compose(result -> result == WriteRound.Result.CONFLICT ? retry() : done(outcome));
     }
 
+    private boolean hasLostOwnRun(Reading reading) {
+        return ownRunActive.getAsBoolean()
+                && !reading.obstacles().jobTaken()
+                && !stores.haveKeptData(
+                        reading.copies().values(), reading.ledger().fence());
+    }
+
+    /** Leaves it to the run's heartbeat to restore its record, because the record without the lock looks like a crash. */
+    private Future<Optional<RaceOutcome>> refuseDuringOwnRun(Answer answer, Reading reading) {
+        return storeWithoutRun(
+                answer,
+                reading,
+                new RaceOutcome.Refused(answer, List.of(), reading.obstacles().timeUntilExpiry()));
+    }
+
     /**
      * Queues the triggers while holders have time to restore their locks, by deciding as if a group's lock were taken.
      */
     private Future<Optional<RaceOutcome>> queueDuringRecovery(Reading reading, LockObservation locks, Duration wait) {
         Answer answer =
                 race.rule().decide(AtMostOnce.hideMark(reading.ledger()), triggers, locks.blocked(), claim.token());
+        return storeWithoutRun(answer, reading, new RaceOutcome.Recovering(wait, Optional.of(answer)));
+    }
+
+    private Future<Optional<RaceOutcome>> storeWithoutRun(Answer answer, Reading reading, RaceOutcome outcome) {
         return race.recovery()
                 .storeTriggers(reading, answer.ledger(), claim.token())
                 .compose(result -> switch (result) {
@@ -412,7 +431,7 @@ final class Attempt {
                     case UNAVAILABLE -> unavailable();
                     case WRITTEN -> {
                         race.memory().learn(answer.ledger().merge(reading.ledger()));
-                        yield done(new RaceOutcome.Recovering(wait, Optional.of(answer)));
+                        yield done(outcome);
                     }
                 });
     }

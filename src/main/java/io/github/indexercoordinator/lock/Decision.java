@@ -451,7 +451,7 @@ public final class Decision {
         // trigger.
         boolean queued = ledger.wantedFence() > last.fence() || last.info().kind() != RunKind.JOB || retracted;
         Ledger.Request by = unsettled.orElseGet(
-                () -> queued ? ledger.nextTrigger() : last.info().request());
+                () -> queued ? queuedRequest(ledger) : last.info().request());
         RunInfo info = (unfinished(ledger) || showsRetractedRepeat(ledger)) && !ours && !retracted
                 ? last.info().repeatedBy(terms.node(), by, last, clockMicros)
                 : RunInfo.started(
@@ -460,6 +460,18 @@ public final class Decision {
         info = info.withAttempt(Math.max(info.attempt(), failedAttempts + 1));
         long fence = Math.max(clockMicros, Math.max(last.fence() + 1, need));
         return new LastRun(fence, token, ours ? last.tries() : last.tries() + 1, info.after(last.info()));
+    }
+
+    /**
+     * The queued trigger, without its id if that id has had its run. A node that could not see that run has then queued
+     * another trigger behind it. A retry keeps its id.
+     */
+    private static Ledger.Request queuedRequest(Ledger ledger) {
+        Ledger.Request queued = ledger.nextTrigger();
+        long want = ledger.triggerIds().getOrDefault(TriggerRequest.key(queued.triggerId()), Long.MAX_VALUE);
+        return want <= ledger.settledFence() && Retry.accepted(ledger).isEmpty()
+                ? new Ledger.Request("", queued.source(), queued.atMillis())
+                : queued;
     }
 
     /**

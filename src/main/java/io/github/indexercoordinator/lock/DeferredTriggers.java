@@ -60,19 +60,7 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
         Request by = unknown.containsKey(TriggerRequest.key(newest.triggerId()))
                 ? newest
                 : new Request("", newest.source(), newest.atMillis());
-        if (deferred.namesQueuedRunAfterRunning(ledger)) {
-            next = next.requested(next.wantedFence() + 1, by);
-        }
         return isServed ? next : queue(next, want, by);
-    }
-
-    /** Whether a run is queued for other triggers, but carries one of these ids, which has had its run elsewhere. */
-    private boolean namesQueuedRunAfterRunning(Ledger ledger) {
-        String key = TriggerRequest.key(ledger.nextTrigger().triggerId());
-        return ledger.hasQueuedTrigger()
-                && wants.containsKey(key)
-                && !isDeferred(ledger, key)
-                && ledger.triggerIds().getOrDefault(key, Long.MAX_VALUE) <= ledger.fence();
     }
 
     /** Queues a run with at least this fencing token. A queued trigger for the job's whole work keeps its place. */

@@ -287,6 +287,18 @@ final class DecisionTest {
     }
 
     @Test
+    void queuedRunDropsTheIdOfATriggerThatAnotherStoreShowsAsCompleted() {
+        Ledger queued = decide(Ledger.NONE, false, true, QUEUE, trigger("t")).ledger();
+        Ledger ranElsewhere = completed(decide(queued, false, false, QUEUE).ledger());
+        Ledger queuedAgain = queued.requested(NOW + SECOND, queued.nextTrigger());
+
+        Answer next = decide(queuedAgain.merge(ranElsewhere), false, false, QUEUE);
+
+        assertThat(next.kind()).isEqualTo(Kind.GRANTED);
+        assertThat(next.ledger().last().info().triggerId()).isEmpty();
+    }
+
+    @Test
     void queuedRunKeepsItsTriggerWhenAnExecRunsFirst() {
         Ledger queued =
                 completed(decide(begun(9), true, false, QUEUE, trigger("t")).ledger());
