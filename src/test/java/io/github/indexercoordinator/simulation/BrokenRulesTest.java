@@ -2,7 +2,6 @@ package io.github.indexercoordinator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.lock.Race;
 import io.github.indexercoordinator.simulation.due.Topology;
@@ -14,9 +13,8 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
@@ -38,8 +36,8 @@ final class BrokenRulesTest {
     private static final int SCHEDULES = 2_000;
     private static final long BATCH = 25;
     private static final long HISTORY_BATCH = 5;
-    private static final Pattern BAD = Pattern.compile("overlap|lost|fence|twice|without|lock for");
-    private static final Map<String, Map<String, Long>> BASELINE_COUNTS = new ConcurrentHashMap<>();
+    /** Separates the passages of a rule that the source has in several places. */
+    private static final String AND = " ;; ";
 
     @TempDir
     private Path classes;
@@ -48,6 +46,8 @@ final class BrokenRulesTest {
     @CsvSource(
             delimiter = '~',
             value = {
+                "a run from before a clock was set back covers no trigger ~ lock.Decision ~ locks.undatedFence() < fence && fence <= locks.clockMicros() ~ true ~ mysql,queue,jump",
+                "an abandoned run keeps the queued trigger ~ lock.AtMostOnce ~ .ended(failed, /* completed= */ true) ~ .ended(failed, true).cancelledUpTo(ledger.wantedFence()) ~ mysql,queue,once",
                 "a write compares the ledger ~ store.memory.MemoryLockStore ~ ledger(write.names()).equals(write.expectedLedger()) ~ true ~ redis,queue",
                 "a write compares the locks ~ store.memory.MemoryLockStore ~ free(name) || owns(name, write.ownerToken()) ~ true ~ redis,queue",
                 "the stores' ledgers are joined ~ lock.LedgerReader ~ merged = merged.merge(copy.ledger()) ~ merged = copy.ledger() ~ redis+mysql,queue",
@@ -75,11 +75,37 @@ final class BrokenRulesTest {
     void lockSimulationDetectsBrokenRule(String rule, String type, String right, String wrong, String fleet)
             throws Exception {
         compile(type, right, wrong);
-        // The baseline counts cover all schedules, so a higher count from fewer schedules already shows a regression.
-        Predicate<Map<String, Long>> isNoticed = broken -> has(broken, "FAULT")
-                || broken.entrySet().stream().anyMatch(found -> isWorse(found.getKey(), found.getValue(), fleet));
+        assertDetected("FAULT", fleet, BATCH);
+    }
 
-        assertThat(simulateUntil(isNoticed, fleet, BATCH)).matches(isNoticed);
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '~',
+            value = {
+                "a grant needs MySQL ~ lock.LockStores ~ haveOptionalFallback() && !members.get(0).required() ~ false ~ redis+mysql,queue,exec,split ~ FAULT overlap",
+                "Redis alone accepts triggers ~ lock.Attempt ~ return Doubt.NO_GRANTOR ~ return Doubt.NONE ~ redis+mysql,queue,exec,split ~ FAULT trigger refused",
+                "a lock that Redis shows as held is not granted ~ lock.LapsedLocks ~ view.locks().get(i).owner().isEmpty() ;; !key.locks().get(0).owner().isEmpty() ~ true ;; false ~ redis+mysql,queue,flap ~ FAULT overlap",
+                "a lapsed lock counts as held ~ store.memory.MemoryLockStore ~ grants && write.reliesOnRedis() ~ false ~ redis+mysql,queue,exec,split ~ FAULT overlap",
+                "a Redis that has lost data shows no lock as free for one TTL ~ lock.LapsedLocks ~ age.compareTo(runTtl.plus(clock.now().minus(askedAt))) >= 0 ~ true ~ redis+mysql,queue,flap ~ FAULT overlap",
+                "Redis is asked after the lapse was seen ~ lock.LapsedLocks ~ !key.locks().get(0).owner().isEmpty() ~ false ~ redis-answers-before-the-lapse.steps ~ FAULT overlap",
+                "a lapse is cleared only if it is unchanged ~ store.memory.MemoryLockStore ~ lock(name).lapse().equals(Optional.of(seen)) ~ true ~ lapse-is-cleared-late.steps ~ FAULT overlap",
+                "lapses are cleared while Redis is up ~ lock.LapsedLocks ~ return candidates.isEmpty() ~ return true ~ redis+mysql,queue,fallback ~ FAULT fallback blocked",
+                "Redis keeps a run alive ~ lock.RedisReliance ~ return relies || ~ return ~ redis+mysql,queue,fallback ~ FAULT run stopped",
+                "Redis counts only while the run relies on it ~ lock.RedisReliance ~ return relies || ~ return true || ~ redis+mysql,queue,flap ~ FAULT overlap",
+                "a run says that it does not rely on a Redis that is down ~ lock.RedisReliance ~ return statement && !isPossible(stores, terms) ~ return false ~ redis+mysql,queue,fallback ~ FAULT crashed run not recovered",
+                "a run that needs MySQL says so in its grant ~ lock.RedisReliance ~ .filter(mysql -> !terms.requires(mysql)) ~ .filter(mysql -> true) ~ redis+mysql,shop,queue,fallback ~ FAULT job that needs MySQL",
+                "a run stops relying on Redis before it says so ~ lock.RedisReliance ~ relies = sent && statement ~ relies = sent ~ statement-loses-its-reply.steps ~ FAULT overlap",
+                "a run goes back to Redis ~ lock.RedisReliance ~ returns = !statement && ~ returns = false && ~ redis+mysql,queue,fallback ~ FAULT run did not go back",
+                "a run relies on Redis again only after MySQL has stored that ~ lock.RedisReliance ~ statement |= returns; ~ statement |= returns; relies |= returns; ~ redis+mysql,queue,flap ~ FAULT overlap",
+                "MySQL refuses a statement that arrives after its withdrawal ~ lock.RedisReliance ~ ledger.withNewest(RETURN, clockMicros, JsonObject.of()) ~ ledger ~ statement-arrives-late.steps ~ FAULT overlap",
+                "a result is copied before its lapse is cleared ~ lock.LapsedLocks ~ inMysql.ledger().isBehind(inRedis.ledger()) ~ false ~ result-only-in-redis.steps ~ FAULT trigger id ran twice",
+                "an id that ran during a split is dropped ~ lock.DeferredTriggers ~ unknown.keySet().removeAll(ledger.triggerIds().keySet()) ~ unknown.size() ~ redis+mysql,queue,exec,split ~ FAULT trigger id ran twice",
+                "an id that did not run during a split is kept ~ lock.DeferredTriggers ~ return isServed ? next ~ return true ? next ~ redis+mysql,queue,exec,split ~ FAULT trigger lost",
+            })
+    void lockSimulationDetectsBrokenRuleOfTwoStores(
+            String rule, String type, String right, String wrong, String source, String fault) throws Exception {
+        compile(type, right, wrong);
+        assertDetected(fault, source, BATCH);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -89,13 +115,14 @@ final class BrokenRulesTest {
                 "the newest pause or resume wins after a data loss ~ lock.Pause ~ Math.max(number + 1, (clockMicros - NUMBER_EPOCH_MICROS) / NUMBER_STEP_MICROS) ~ number + 1 ~ FAULT (run started although|trigger skipped as paused)",
                 "an exec of several jobs is no job's result ~ event.RunKind ~ this == JOB || this == EXEC ~ this == JOB || this == EXEC || this == MULTI_EXEC ~ FAULT (job reported as failing|failing vanished)",
                 "an exec queues the triggers of all its jobs ~ lock.Holder ~ node().isEmpty() && !revoked() ~ run.isEmpty() && !revoked() ~ FAULT (slot|trigger) lost during an exec",
+                "a failed run keeps the queued trigger ~ lock.Ledger ~ completed ? Math.max(settledFence, run.fence()) : settledFence ~ completed ? Math.max(run.info().outcome().succeeded() ? settledFence : wantedFence, run.fence()) : settledFence ~ FAULT (slot|trigger|dependent run) lost",
+                "an idle poll writes back what the store has lost ~ lock.Attempt ~ return stores.enough(intact) ~ return true ~ FAULT",
                 "revoking an exec settles nothing ~ lock.Ledger ~ last.info().kind() == RunKind.JOB ? Math.max(settledFence, gone.fence()) : settledFence ~ Math.max(settledFence, gone.fence()) ~ FAULT .* lost after an exec was revoked",
             })
     void dueRunSimulationDetectsBrokenRule(String rule, String type, String right, String wrong, String fault)
             throws Exception {
         compile(type, right, wrong);
-        Map<String, Long> broken = simulateUntil(found -> has(found, fault), Topology.ONE_STORE.fleet(), HISTORY_BATCH);
-        assertTrue(has(broken, fault), () -> "not detected: " + broken);
+        assertDetected(fault, Topology.ONE_STORE.fleet(), HISTORY_BATCH);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -109,54 +136,38 @@ final class BrokenRulesTest {
     void twoStoreSimulationDetectsBrokenRule(String rule, String type, String right, String wrong, String fault)
             throws Exception {
         compile(type, right, wrong);
-        Map<String, Long> broken =
-                simulateUntil(found -> has(found, fault), Topology.REDIS_AND_MYSQL.fleet(), HISTORY_BATCH);
-        assertTrue(has(broken, fault), () -> "not detected: " + broken);
+        assertDetected(fault, Topology.REDIS_AND_MYSQL.fleet(), HISTORY_BATCH);
     }
 
-    /**
-     * Simulates the broken code in batches of schedules until its findings satisfy {@code isNoticed}, or until all
-     * schedules have run.
-     */
-    private Map<String, Long> simulateUntil(Predicate<Map<String, Long>> isNoticed, String fleet, long batch)
+    /** Simulates the broken code in batches of schedules until a violation starts with the pattern {@code fault}. */
+    private void assertDetected(String fault, String source, long batch)
             throws IOException, ReflectiveOperationException {
-        Map<String, Long> found = new TreeMap<>();
+        Predicate<String> isExpected = Pattern.compile("^" + fault).asPredicate();
+        Set<String> found = new TreeSet<>();
         try (URLClassLoader loader = new BrokenCodeLoader(classes)) {
-            Method counts = loader.loadClass(Simulate.class.getName())
-                    .getDeclaredMethod("counts", String.class, long.class, long.class);
-            counts.setAccessible(true);
-            for (long first = 1; first <= SCHEDULES && !isNoticed.test(found); first += batch) {
-                ((Map<?, ?>) counts.invoke(null, fleet, first, batch))
-                        .forEach((what, times) -> found.merge((String) what, (Long) times, Long::sum));
+            Method violations = loader.loadClass(Simulate.class.getName())
+                    .getDeclaredMethod("violations", String.class, long.class, long.class);
+            violations.setAccessible(true);
+            for (long first = 1; first <= SCHEDULES && found.stream().noneMatch(isExpected); first += batch) {
+                ((Set<?>) violations.invoke(null, source, first, batch)).forEach(what -> found.add((String) what));
             }
         }
-        return found;
-    }
-
-    private static boolean has(Map<String, Long> found, String finding) {
-        Pattern start = Pattern.compile(finding);
-        return found.keySet().stream().anyMatch(what -> start.matcher(what).lookingAt());
-    }
-
-    /** Whether a documented exception occurs far more often than with the correct code. */
-    private static boolean isWorse(String what, long times, String fleet) {
-        return BAD.matcher(what).find()
-                && times > 10
-                && times
-                        > 10
-                                + 2
-                                        * BASELINE_COUNTS
-                                                .computeIfAbsent(fleet, known -> Simulate.counts(known, 1, SCHEDULES))
-                                                .getOrDefault(what, 0L);
+        assertThat(found).anyMatch(isExpected, fault);
     }
 
     private void compile(String type, String right, String wrong) throws IOException {
         Path file = Path.of("src/main/java", (PROJECT_PACKAGE + type).replace('.', '/') + ".java");
         String source = Files.readString(file);
-        String[] parts = Pattern.compile(right, Pattern.LITERAL).split(source, -1);
-        assertEquals(2, parts.length, () -> "once in " + file + ": " + right);
+        String[] rights = right.split(AND, -1);
+        String[] wrongs = wrong.split(AND, -1);
+        for (int i = 0; i < rights.length; i++) {
+            assertThat(source.split(Pattern.quote(rights[i]), -1).length)
+                    .as("once in %s: %s", file, rights[i])
+                    .isEqualTo(2);
+            source = source.replace(rights[i], wrongs[i]);
+        }
         Path changed = classes.resolve(file.getFileName());
-        Files.writeString(changed, String.join(wrong, parts));
+        Files.writeString(changed, source);
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter errors = new StringWriter();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {

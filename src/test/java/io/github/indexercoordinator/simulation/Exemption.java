@@ -9,16 +9,16 @@ import java.util.Locale;
 public enum Exemption {
     LOCK_LOST_WITH_DATA(4, "guarantees", "Redis can lose a lock"),
     LOCK_LOST_IN_CLOCK_JUMP(4, "guarantees", "clock jumps forward"),
-    LOCK_LOST_IN_UNNOTICED_RESTART(1, "redis", "waitAfterStart"),
+    LOCK_LOST_IN_UNNOTICED_RESTART(1, "redis", "A process then waits only after a restart that it has seen itself"),
     NEW_JOB_BESIDE_GROUP_ALL(0.5, "settings", "A node that has not reloaded yet can still start its `all` job"),
 
     REPEAT_AFTER_DATA_LOSS(4, "jobs", "If Redis restarts empty or returns to an older state, a trigger can run again"),
     REPEAT_OF_UNSTORED_RESULT(8, "guarantees", "a run is repeated if its node cannot store the result"),
     WAITING_SLOT_AFTER_DATA_LOSS(0.5, "jobs", "a waiting slot or call can repeat a finished run"),
-    EVENT_SENT_TWICE(1, "events", "After a lost reply or an outage, an event can arrive twice"),
+    EVENT_SENT_TWICE(5, "events", "After a lost reply or an outage, an event can arrive twice"),
 
-    TRIGGER_MERGED_WITH_STARTING_RUN(2, "guarantees", "a different message that arrives within those 60 ms"),
-    TRIGGER_BEFORE_RELEASE(6, "guarantees", "a trigger is dropped until the job's run has released its lock"),
+    TRIGGER_MERGED_WITH_STARTING_RUN(4, "guarantees", "a different message that arrives within those 60 ms"),
+    TRIGGER_BEFORE_RELEASE(15, "guarantees", "a trigger is dropped until the job's run has released its lock"),
     TRIGGER_DURING_MISSED_CANCELLATION(
             1, "guarantees", "the stores that the node reaches have missed the cancellation"),
     STATE_FORGOTTEN_BY_ALL(5, "guarantees", "A store loses data that no running node knows"),
@@ -28,8 +28,8 @@ public enum Exemption {
     FALSE_PROBLEM_AFTER_DATA_LOSS(1, "guarantees", "briefly report a false `interrupted`, `exec-failed` or `overdue`"),
     MISSED_RUN_UNREPORTED_IN_OUTAGE(1, "guarantees", "`missed-run` problem can be missing"),
     EXEC_RESULT_ONLY_FOR_CALLER(1, "guarantees", "An `exec` ends during a long outage"),
-    RESULT_STORED_AFTER_REPORT(1, "guarantees", "the problem is withdrawn or confirmed"),
-    CHANGE_IN_UNREACHABLE_STORE(2, "guarantees", "hide a pause, a cancellation or a clean stop"),
+    RESULT_STORED_AFTER_REPORT(1, "guarantees", "It is withdrawn or confirmed"),
+    CHANGE_IN_UNREACHABLE_STORE(4, "guarantees", "It can miss a pause, cancellation, silence, clean stop"),
     CHANGE_IN_MINORITY(2, "commands", "exit 69 unless a majority has stored the change");
 
     /** The page in {@code docs/reference}, without its extension. */

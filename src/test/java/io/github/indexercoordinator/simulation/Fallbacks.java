@@ -42,6 +42,13 @@ final class Fallbacks {
         world.pass(Fleet.TTL);
         trigger(holder, "a");
         world.pass(SLACK + dice.upTo(Fleet.TTL));
+        if (holder.fleet.needsMysqlLease()) {
+            holder.die();
+            takeDown(redis, Fleet.SPAN);
+            world.pass(Fleet.TTL + 2 * SLACK);
+            check(second().isPresent(), "job that needs MySQL waited for Redis");
+            return;
+        }
         switch (dice.below(6)) {
             case 0 -> runSurvives(redis);
             case 1 -> runSurvives(mysql);

@@ -62,10 +62,6 @@ public final class Findings {
         });
     }
 
-    Map<String, Long> counts() {
-        return Map.copyOf(counts);
-    }
-
     public long of(String what) {
         return counts.getOrDefault(what, 0L);
     }

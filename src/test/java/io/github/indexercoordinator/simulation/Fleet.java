@@ -82,13 +82,17 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
             of("redlock3,queue,jump"));
 
     /** The fleets with one scripted fault for each seed. */
-    static final List<Fleet> SCRIPTED = Stream.of("redis", "mysql", "redis+mysql", "redis+mysql!", "redlock3")
-            .flatMap(stores -> Stream.of(
-                            ",takeover",
-                            of(stores).mysqlGrants() ? ",queue,fallback" : ",queue,once,unreachable",
-                            ",queue,maintenance")
-                    .map(kind -> of(stores + kind)))
+    static final List<Fleet> SCRIPTED = Stream.of(
+                    withEach(",takeover", "redis", "mysql", "redis+mysql", "redis+mysql!", "redlock3"),
+                    withEach(",queue,maintenance", "redis", "mysql", "redis+mysql", "redis+mysql!", "redlock3"),
+                    withEach(",queue,once,unreachable", "redis", "mysql", "redis+mysql!", "redlock3"),
+                    withEach(",queue,fallback", "redis+mysql", "redis+mysql,shop"))
+            .flatMap(List::stream)
             .toList();
+
+    private static List<Fleet> withEach(String options, String... stores) {
+        return Stream.of(stores).map(name -> of(name + options)).toList();
+    }
 
     static Fleet of(String name) {
         return new Fleet(

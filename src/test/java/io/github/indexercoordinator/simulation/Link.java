@@ -23,6 +23,9 @@ final class Link implements LockStore {
     long slowUntil;
     long slowness;
     double losses;
+    long nextLockWriteLateness;
+    long clearLateness;
+    long lateClearsUntil;
     /** Whether the node's current process had connected to the server before the server last stopped. */
     boolean connectedBeforeRestart;
     /** Whether an attempt to reconnect has failed, and none has succeeded since. */
@@ -100,7 +103,7 @@ final class Link implements LockStore {
 
     @Override
     public Future<Void> clearLapse(String name, Lapse seen) {
-        return call(() -> {
+        return call(world.now() < lateClearsUntil ? clearLateness : 0, () -> {
                     requireWritable();
                     server.clearLapse(name, seen);
                     return true;
@@ -135,55 +138,63 @@ final class Link implements LockStore {
     @Override
     public Future<View> write(Write write) {
         long sent = world.now();
+        long lateness = 0;
+        if (write.acquires()) {
+            lateness = nextLockWriteLateness;
+            nextLockWriteLateness = 0;
+        }
+        Future<View> reply = call(lateness, () -> {
+            requireWritable();
+            View view = server.write(write);
+            if (view.applied() && write.acquires()) {
+                tenures.set(write.ownerToken(), server, write.reliesOnRedis());
+                // A node that wakes may renew before it learns that its command has exited.
+                if (world.now() - sent > Fleet.TIMEOUT || node.frozenUntil >= sent) {
+                    tenures.disturbed(write.ownerToken());
+                }
+            } else if (view.applied()) {
+                tenures.freed(write.ownerToken(), server, write.newLedger());
+            }
+            return view;
+        });
         if (write.acquires()) {
             node.sentLockWrite();
         }
-        return call(() -> {
-                    requireWritable();
-                    View view = server.write(write);
-                    if (view.applied() && write.acquires()) {
-                        tenures.set(write.ownerToken(), server, write.reliesOnRedis());
-                        // A node that wakes may renew before it learns that its command has exited.
-                        if (world.now() - sent > Fleet.TIMEOUT || node.frozenUntil >= sent) {
-                            tenures.disturbed(write.ownerToken());
-                        }
-                    } else if (view.applied()) {
-                        tenures.freed(write.ownerToken(), server, write.newLedger());
-                    }
-                    return view;
-                })
-                .onComplete(written -> {
-                    completed(write.names().get(0), written.succeeded());
-                    if (written.succeeded()
-                            && written.result().applied()
-                            && !write.ownerToken().equals("-")) {
-                        lastAnswered.put(write.names().get(0), sent);
-                    }
-                    if (write.acquires()) {
-                        boolean held = written.succeeded() && written.result().applied();
-                        tenures.lockWriteCompleted(write.ownerToken(), server, sent, held);
-                    }
-                });
+        return reply.onComplete(written -> {
+            completed(write.names().get(0), written.succeeded());
+            if (written.succeeded()
+                    && written.result().applied()
+                    && !write.ownerToken().equals("-")) {
+                lastAnswered.put(write.names().get(0), sent);
+            }
+            if (write.acquires()) {
+                boolean held = written.succeeded() && written.result().applied();
+                tenures.lockWriteCompleted(write.ownerToken(), server, sent, held);
+            }
+        });
     }
 
     /** Sends a command to the server. The result fails if the reply does not arrive within the timeout. */
     <T> Future<T> call(Supplier<T> command) {
+        return call(0, command);
+    }
+
+    /** @param lateness is added to the time that the command takes to reach the server */
+    private <T> Future<T> call(long lateness, Supplier<T> command) {
         Promise<T> answer = Promise.promise();
+        // A node can freeze between two requests that it makes together.
+        node.run(node.life(), () -> send(lateness, command, answer));
+        return answer.future();
+    }
+
+    private <T> void send(long lateness, Supplier<T> command, Promise<T> answer) {
         node.after(Fleet.TIMEOUT, () -> answer.tryFail("no answer"));
-        if (!cut() && !world.chance(losses)) {
+        if (!cut() && server.downUntil <= world.now() && !world.chance(losses)) {
             int life = node.life();
-            world.after(
-                    delay(),
-                    () -> arrive(
-                            command,
-                            result -> world.after(
-                                    delay(),
-                                    () -> node.run(life, () -> {
-                                        answer.tryComplete(result);
-                                    }))));
+            Consumer<T> back = result -> world.after(delay(), () -> node.run(life, () -> answer.tryComplete(result)));
+            world.after(lateness + delay(), () -> arrive(command, back));
         }
         node.sent();
-        return answer.future();
     }
 
     private <T> void arrive(Supplier<T> command, Consumer<T> back) {

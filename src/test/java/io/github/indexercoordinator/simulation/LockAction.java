@@ -22,9 +22,11 @@ enum LockAction implements Step.Action {
     ISOLATE("<node> reaches no store for <time>"),
     LOSSES("<node> loses <number>% of its messages with <store> for <time>"),
     DELAYS("<node> has delays of up to <time> to <store> for <time>"),
+    LATE_LOCK_WRITE("the next lock write of <node> to <store> arrives <time> late"),
+    LATE_CLEARS("the lapses that <node> clears arrive <time> late, for <time>"),
 
     OUTAGE("<store> is down for <time>"),
-    HANG("<store> freezes for <time>"),
+    HANG("<store> hangs for <time>"),
     DISCONNECT("<store> drops its subscribers"),
     READ_ONLY("<store> is read-only for <time>"),
     /** The data is {@link #EVERYTHING} or {@link #NEWER_WRITES}, as in {@link #FLUSH}. */

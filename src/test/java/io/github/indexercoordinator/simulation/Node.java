@@ -493,7 +493,7 @@ final class Node {
         link(server).confirmedDown = false;
         execs.forEach(Exec::renewNow);
         subscribed.add(server);
-        deliver(server, () -> indexers.values().forEach(worker -> worker.onReconnected(server.name)));
+        indexers.values().forEach(worker -> worker.onReconnected(server.name));
     }
 
     /** Delivers messages in the order of publication. A message is dropped if the subscription is lost first. */

@@ -61,6 +61,12 @@ final class Performer {
                 link.slowness = step.time(1);
                 link.slowUntil = world.now() + step.time(3);
             }
+            case LATE_LOCK_WRITE -> node(step).link(server(step.text(1))).nextLockWriteLateness = step.time(2);
+            case LATE_CLEARS -> {
+                Link link = node(step).link(server("mysql"));
+                link.clearLateness = step.time(1);
+                link.lateClearsUntil = world.now() + step.time(2);
+            }
             case OUTAGE -> restart(server(step), step.time(1));
             case HANG -> server(step).frozenUntil = end(step.time(1));
             case DISCONNECT -> nodes.forEach(node -> node.unsubscribed(server(step)));

@@ -49,12 +49,14 @@ final class RandomSteps {
         for (long at = Fleet.TTL; at < Fleet.SPAN * 2 / 3; at += dice.upTo(Fleet.TTL / 2)) {
             String store = dice.anyOf(fleet.storeNames());
             long time = dice.upTo(dice.chance(0.5) ? Fleet.HEARTBEAT : 2 * Fleet.TTL);
-            switch (dice.below(8)) {
+            switch (dice.below(10)) {
                 case 0, 1, 2 -> add(LockAction.CUT, at, holder, store, time);
                 case 3 -> add(LockAction.CUT, at, anyNode(), store, time);
                 case 4 -> add(LockAction.DELAYS, at, holder, dice.upTo(2 * Fleet.TTL), store, time / 4);
                 case 5 -> add(LockAction.DELAYS, at, anyNode(), dice.upTo(Fleet.TIMEOUT), store, time);
                 case 6 -> add(LockAction.FREEZE_AT_REQUEST, at, anyNode(), time);
+                case 7 -> add(LockAction.LATE_LOCK_WRITE, at, holder, store, time);
+                case 8 -> add(LockAction.LATE_CLEARS, at, anyNode(), time, Fleet.TTL);
                 default -> flush(at, store);
             }
         }

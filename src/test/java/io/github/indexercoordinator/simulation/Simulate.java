@@ -7,12 +7,16 @@ import io.github.indexercoordinator.simulation.due.Topology;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -20,8 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /** The program behind {@code scripts/simulate}, whose header describes the arguments. */
 public final class Simulate {
-    private static final List<String> OPTIONS = List.of("--schedules", "--first", "--seed", "--replay");
+    private static final List<String> OPTIONS = List.of("--schedules", "--first", "--minutes", "--seed", "--replay");
     private static final int BATCH_SIZE = 25;
+    private static final long SEEDS_PER_DAY = 1_000_000;
 
     private Simulate() {}
 
@@ -55,6 +60,12 @@ public final class Simulate {
         if (file != null) {
             return trace(Plan.parse(Files.readAllLines(Path.of(file))));
         }
+        String minutes = options.get("--minutes");
+        if (minutes != null) {
+            long today = LocalDate.now(ZoneOffset.UTC).toEpochDay() * SEEDS_PER_DAY;
+            long start = Long.parseLong(options.getOrDefault("--first", String.valueOf(today)));
+            return search(fleets, start, Duration.ofMinutes(Long.parseLong(minutes)));
+        }
         String seed = options.get("--seed");
         long first = Long.parseLong(options.getOrDefault("--first", "1"));
         long schedules = Long.parseLong(options.getOrDefault("--schedules", "2000"));
@@ -63,6 +74,23 @@ public final class Simulate {
             passes &= seed == null
                     ? report(fleet, found(fleet, first, schedules))
                     : trace(Plan.random(fleet, Long.parseLong(seed)));
+        }
+        return passes;
+    }
+
+    /** Gives each fleet the same share of the time, but at least one round of schedules. */
+    private static boolean search(List<String> fleets, long first, Duration length) {
+        System.out.println("Searching for " + length.toMinutes() + " min, from seed " + first);
+        long round = (long) BATCH_SIZE * Runtime.getRuntime().availableProcessors();
+        long deadline = System.nanoTime();
+        boolean passes = true;
+        for (String fleet : fleets) {
+            deadline += length.toNanos() / fleets.size();
+            Findings all = new Findings();
+            do {
+                all.add(found(fleet, first + all.of("schedules"), round));
+            } while (System.nanoTime() - deadline < 0);
+            passes &= report(fleet, all);
         }
         return passes;
     }
@@ -87,20 +115,24 @@ public final class Simulate {
         return findings.faults().isEmpty();
     }
 
-    /** The shrunk plan, with the fault and the failed operator commands as comments. */
-    static List<String> explain(Plan failing, String fault) {
-        Plan shrunk = Shrinker.shrink(failing, fault);
-        List<String> trace = new ArrayList<>();
-        var unused = shrunk.run(Optional.of(trace::add));
+    private static List<String> explain(Plan failing, String fault) {
         List<String> lines = new ArrayList<>();
         lines.add("# " + fault);
         lines.add(
                 "# For the original trace: scripts/simulate --seed=%d '%s'".formatted(failing.seed(), failing.fleet()));
         lines.add("# For the trace of these steps, save them and run: scripts/simulate --replay=FILE");
-        lines.addAll(shrunk.lines());
-        trace.stream()
-                .filter(line -> line.contains(World.FAILED) || line.contains(fault))
-                .forEach(line -> lines.add("# " + line.strip()));
+        lines.addAll(summary(Shrinker.shrink(failing, fault), fault));
+        return lines;
+    }
+
+    /** The plan, followed by the fault and the failed operator commands as comments. */
+    static List<String> summary(Plan plan, String fault) {
+        List<String> lines = new ArrayList<>(plan.lines());
+        var unused = plan.run(Optional.of(line -> {
+            if (line.contains(World.FAILED) || line.contains(fault)) {
+                lines.add("# " + line.strip());
+            }
+        }));
         return lines;
     }
 
@@ -136,8 +168,15 @@ public final class Simulate {
         return all;
     }
 
-    /** The count of each finding in a range of schedules. */
-    static Map<String, Long> counts(String fleet, long first, long schedules) {
-        return found(fleet, first, schedules).counts();
+    /**
+     * The violations in a range of schedules, without the exemptions that are merely too frequent.
+     *
+     * @param source a fleet, or a {@link SavedPlans saved plan} whose timings are then the range
+     */
+    static Set<String> violations(String source, long first, long schedules) {
+        Findings findings = source.endsWith(SavedPlans.SUFFIX)
+                ? SavedPlans.run(source, first, schedules)
+                : found(source, first, schedules);
+        return findings.firstSeedsOfFaults().keySet();
     }
 }

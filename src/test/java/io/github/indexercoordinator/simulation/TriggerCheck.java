@@ -97,9 +97,11 @@ final class TriggerCheck {
         return servers.stream().filter(server -> hasResult(run, server)).count() >= fleet.quorum();
     }
 
-    /** Redis's copy does not count if the run has told MySQL that it can be taken over without Redis. */
+    /** With MySQL, Redis's copy counts only if no takeover is possible without Redis. */
     private boolean hasResult(Command run, Server server) {
-        boolean counts = !fleet.mysqlGrants() || !server.publishesEvents || tenures.reliesOnRedis(run, servers.get(1));
+        boolean counts = !fleet.mysql()
+                || !server.publishesEvents
+                || (fleet.mysqlGrants() && tenures.reliesOnRedis(run, servers.get(1)));
         return counts && tenures.hasResult(run, server);
     }
 

@@ -70,6 +70,12 @@ final class DueRunCheck {
 
         boolean droppedByPause;
 
+        /** Whether a node has queued it, or started its run. */
+        boolean isQueued;
+
+        /** Present if a node has skipped it because of a run that had already ended. */
+        Optional<String> skippedBecause = Optional.empty();
+
         /** When a node or a call last stored it. */
         long storedAt;
 
@@ -126,6 +132,23 @@ final class DueRunCheck {
         due.accepted |= accepted;
         due.droppedByPause |= paused;
         due.storedAt = world.now();
+        if (reason.equals("held") && !due.isQueued) {
+            due.skippedBecause = missedRelease(due.job);
+        } else if (reason.isEmpty()) {
+            due.isQueued = true;
+            due.skippedBecause = Optional.empty();
+        }
+    }
+
+    /** A store that still shows the lock of a run that has been released in the others. */
+    private Optional<String> missedRelease(String job) {
+        return facts.works.stream()
+                .filter(work -> work.isRunOf(job) && work.releasedAt < world.now())
+                .flatMap(work -> facts.stores.all.stream()
+                        .filter(store -> store.timeLeft(job, work.token) > 0)
+                        .filter(store -> store.wasUnusable(work.endedAt, work.releasedAt))
+                        .map(store -> store + " had missed the release of " + work))
+                .findFirst();
     }
 
     /**
@@ -183,6 +206,7 @@ final class DueRunCheck {
     /** The runs that were due by this time and are neither covered nor cancelled. */
     List<Due> uncovered(long until) {
         open.removeIf(this::isCovered);
+        open.removeIf(due -> facts.exempts(Exemption.TRIGGER_BEFORE_RELEASE, due, due.skippedBecause));
         return open.stream().filter(due -> due.at <= until).toList();
     }
 
