@@ -231,6 +231,7 @@ final class EmbeddedThreadsIT {
         private EmbeddedNode.Builder node(EmbeddedNode.Builder builder) {
             return builder.redis(redis)
                     .set("redis.commandTimeout", "5s")
+                    .set("redis.waitAfterStart", false)
                     .set("defaults.directory", folder)
                     .onEvent(event -> finished.add(event.getString("indexer") + " " + event.getString("outcome")));
         }

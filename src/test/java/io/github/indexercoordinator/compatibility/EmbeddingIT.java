@@ -247,6 +247,8 @@ final class EmbeddingIT {
     private Process startExample(String name, ProcessBuilder example) throws Exception {
         example.environment()
                 .putAll(Map.of(
+                        "COORDINATOR_REDIS_WAIT_AFTER_START",
+                        "false",
                         "REDIS_URL",
                         stores.redisServer().uri(),
                         "COORDINATOR_MYSQL_URI",

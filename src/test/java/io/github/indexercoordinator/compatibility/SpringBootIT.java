@@ -279,6 +279,8 @@ final class SpringBootIT {
         application
                 .environment()
                 .putAll(Map.of(
+                        "COORDINATOR_REDIS_WAIT_AFTER_START",
+                        "false",
                         "REDIS_URL",
                         stores.redisServer().uri(),
                         "COORDINATOR_NODE",

@@ -48,7 +48,8 @@ final class RedisRecipesIT {
                   feed: { command: bin/magento, directory: /srv/shop }
                 """;
         site.startNodes(
-                grouped.replace(":6379", ":" + site.redis().port())
+                grouped.replace("redis: {", "redis: { waitAfterStart: false,")
+                        .replace(":6379", ":" + site.redis().port())
                         .replace("/srv/shop", site.folder().toString()),
                 "web1");
     }

@@ -79,7 +79,7 @@ final class EventBusExampleIT {
 
     @Test
     void eventBusExampleReactsToItsRunAndStopsOnASignal() throws Exception {
-        redis.start().backdate();
+        redis.start();
 
         Process example = startExample(Map.of());
         pollSlowly("the example reacts", () -> !reactions().isEmpty());
@@ -97,8 +97,9 @@ final class EventBusExampleIT {
         List<JsonObject> releases = new CopyOnWriteArrayList<>();
         AtomicInteger runs = new AtomicInteger();
         EmbeddedNode worker = answer(EmbeddedNode.builder(vertx)
-                .redis(redis.start().backdate().uri())
+                .redis(redis.start().uri())
                 .set("node", "worker")
+                .set("redis.waitAfterStart", false)
                 .set("namespace", "prices:")
                 .set("redis.commandTimeout", "5s")
                 .set("defaults.nodes", List.of("worker"))
@@ -138,7 +139,7 @@ final class EventBusExampleIT {
 
     @Test
     void eventBusExampleExitsIfTheNodeCannotStart() throws Exception {
-        redis.start().backdate();
+        redis.start();
 
         assertExits(1, startExample(Map.of("COORDINATOR_LOCK_TTL", "soon")));
 
@@ -170,6 +171,7 @@ final class EventBusExampleIT {
                 new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-cp", ClassArchive.JAR + ":" + classes, CLASS);
         example.environment().put("REDIS_URL", redis.uri());
         example.environment().put("COORDINATOR_REDIS_COMMAND_TIMEOUT", "5s");
+        example.environment().put("COORDINATOR_REDIS_WAIT_AFTER_START", "false");
         example.environment().put("XDG_STATE_HOME", folder.toString());
         example.environment().putAll(settings);
         Process process =
