@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.lock;
 
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -51,7 +52,7 @@ public record Cancellation(long aboveFence, String by) {
      * @param clock the store's time, in µs since 1970
      */
     static Ledger dropPending(Ledger stored, String by, long clock) {
-        Ledger ledger = DeferredTriggers.accept(stored);
+        Ledger ledger = DeferredTriggers.accept(stored, Duration.ZERO, clock);
         // A retry is planned only while settledFence equals its failed run's fencing token, so adding 1 drops it.
         long upTo = Math.max(
                 ledger.wantedFence(),

@@ -111,7 +111,7 @@ public final class Decision {
     private static Answer decideTriggers(
             Ledger stored, List<TriggerRequest> triggers, LockObservation locks, Terms terms, String token) {
         long clock = locks.clockMicros();
-        Ledger known = locks.lacksGrantor() ? stored : DeferredTriggers.accept(stored);
+        Ledger known = locks.lacksGrantor() ? stored : DeferredTriggers.accept(stored, terms.duplicateWindow(), clock);
         boolean running = locks.heldByLastRun() && unfinished(known);
         Demand demand = demand(known, triggers, running, locks, terms);
         Ledger ledger = demand.withDroppedSlots();

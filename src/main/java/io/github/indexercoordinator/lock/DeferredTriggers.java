@@ -2,6 +2,7 @@ package io.github.indexercoordinator.lock;
 
 import io.github.indexercoordinator.lock.Ledger.Request;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -41,18 +42,19 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
     }
 
     /** Turns the ids that no node has decided meanwhile into ordinary triggers, and drops the others. */
-    static Ledger accept(Ledger ledger) {
+    static Ledger accept(Ledger ledger, Duration duplicateWindow, long clockMicros) {
         DeferredTriggers deferred = in(ledger);
         if (deferred.wants.isEmpty()) {
             return ledger;
         }
         Map<String, Long> unknown = new LinkedHashMap<>(deferred.wants);
-        unknown.entrySet()
-                .removeIf(id -> !ledger.triggerIds()
-                        .getOrDefault(id.getKey(), id.getValue())
-                        .equals(id.getValue()));
+        unknown.entrySet().removeIf(id -> {
+            long sinceEarlierUse = id.getValue() - ledger.triggerIds().getOrDefault(id.getKey(), id.getValue());
+            return sinceEarlierUse != 0 && sinceEarlierUse / 1000 < duplicateWindow.toMillis();
+        });
         // The tag stays the same, so a list that another node is extending without this store wins the merge.
-        Ledger next = ledger.with(FIELD, ledger.get(FIELD).orElseThrow().fence(), NONE);
+        Ledger next = TriggerIds.add(ledger, unknown, clockMicros)
+                .with(FIELD, ledger.get(FIELD).orElseThrow().fence(), NONE);
         long want = unknown.values().stream().reduce(0L, Math::max);
         boolean isServed = want <= ledger.settledFence()
                 || (want <= ledger.fence() && ledger.hasPendingRun() && !ledger.hasQueuedTrigger());

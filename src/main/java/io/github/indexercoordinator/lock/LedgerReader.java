@@ -23,7 +23,6 @@ final class LedgerReader {
     private static final long MAX_CLOCK_LAG_MICROS = 60_000_000;
 
     private final String job;
-    private final LockStores stores;
     private final LedgerMemory memory;
     /** The fault last logged for each store, so that it is not logged at every poll. */
     private final Map<LockStore, LedgerFault> reportedFaults = new HashMap<>();
@@ -38,8 +37,7 @@ final class LedgerReader {
      */
     record Reading(Map<LockStore, Copy> copies, Ledger ledger, Obstacles obstacles, long clock, long earliestClock) {}
 
-    LedgerReader(String job, LockStores stores, LedgerMemory memory) {
-        this.stores = stores;
+    LedgerReader(String job, LedgerMemory memory) {
         this.job = job;
         this.memory = memory;
     }

@@ -89,7 +89,7 @@ public final class Race {
                 rule,
                 new Claim(terms, tokens, timers),
                 new CoveredTriggers(),
-                new LedgerReader(terms.names().get(0), stores, memory),
+                new LedgerReader(terms.names().get(0), memory),
                 new DataLossRecovery(terms, stores, memory),
                 clock,
                 random);

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 final class FallbackIT {
     private static final JsonArray BOTH = new JsonArray().add("redis").add("mysql");
     private static final JsonArray MYSQL = new JsonArray().add("mysql");
-    private static final JsonArray REDIS = new JsonArray().add("redis");
     private static final Duration TTL = Duration.ofSeconds(3);
     private static final AtomicInteger DATABASES = new AtomicInteger();
     private static final MariadbProcess MARIADB = new MariadbProcess();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.testing.FaultProxy;
 import io.github.indexercoordinator.testing.RedisGroup;
 import io.github.indexercoordinator.testing.RedisProcess;
+import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.ScriptedLauncher.Command;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -83,6 +84,27 @@ final class IsolatedPrimaryIT {
     }
 
     @Test
+    void nodeThatStartsBesideASentinelWithoutReplicasGetsNoLock() throws Exception {
+        int port = redis.startCutOffSentinel();
+        toSentinels.get(0).redirectTo(port);
+        toSentinels.subList(1, toSentinels.size()).forEach(proxy -> proxy.refuse(true));
+        redis.second().kill();
+        eventually(
+                "the primary has no replica",
+                () -> redis.first().command("INFO", "replication").contains("connected_slaves:0"));
+        try (RespConnection sentinel = new RespConnection(port)) {
+            assertThat(sentinel.command("SENTINEL", "RESET", "shop")).isEqualTo(1L);
+        }
+        Node isolated = new Node(Fleet.configuration("web1", SETTINGS.formatted(proxyUris())));
+        nodes.add(isolated);
+
+        isolated.deploy();
+
+        assertThat(isolated.events().first("store-down", null).getString("error"))
+                .contains("may have been replaced");
+    }
+
+    @Test
     void losingAllSentinelsStopsNoJob() throws Exception {
         Node node = nodeBehindProxies();
         Command command = run(node, "price");
@@ -155,12 +177,14 @@ final class IsolatedPrimaryIT {
     }
 
     private Node nodeBehindProxies() throws Exception {
-        return start(
-                "web1",
-                toSentinels.stream()
-                        .map(proxy -> "'redis://127.0.0.1:" + proxy.port() + "'")
-                        .toList()
-                        .toString());
+        return start("web1", proxyUris());
+    }
+
+    private String proxyUris() {
+        return toSentinels.stream()
+                .map(proxy -> "'redis://127.0.0.1:" + proxy.port() + "'")
+                .toList()
+                .toString();
     }
 
     private Node start(String name, String uris) throws Exception {

@@ -130,6 +130,20 @@ final class SplitTest {
     }
 
     @Test
+    void idRunsAgainIfItIsSentAfterTheDuplicateWindow() {
+        split(web1, web2);
+        web2.trigger("export", "nightly");
+        fleet.finish(0);
+        fleet.time.advance(Duration.ofHours(25));
+        web1.trigger("export", "nightly");
+
+        heal();
+        fleet.advanceSeconds(70);
+
+        assertThat(fleet.runs()).hasSize(2);
+    }
+
+    @Test
     void idDoesNotRunAgainIfTheSplitEndsDuringItsRun() {
         split(web1, web2);
         web2.trigger("export", "slot");

@@ -99,7 +99,7 @@ final class BrokenRulesTest {
                 "a run relies on Redis again only after MySQL has stored that ~ lock.RedisReliance ~ statement |= returns; ~ statement |= returns; relies |= returns; ~ redis+mysql,queue,flap ~ FAULT overlap",
                 "MySQL refuses a statement that arrives after its withdrawal ~ lock.RedisReliance ~ ledger.withNewest(RETURN, clockMicros, JsonObject.of()) ~ ledger ~ statement-arrives-late.steps ~ FAULT overlap",
                 "a result is copied before its lapse is cleared ~ lock.LapsedLocks ~ inMysql.ledger().isBehind(inRedis.ledger()) ~ false ~ result-only-in-redis.steps ~ FAULT trigger id ran twice",
-                "an id that ran during a split is dropped ~ lock.DeferredTriggers ~ unknown.keySet().removeAll(ledger.triggerIds().keySet()) ~ unknown.size() ~ redis+mysql,queue,exec,split ~ FAULT trigger id ran twice",
+                "an id that ran during a split is dropped ~ lock.DeferredTriggers ~ sinceEarlierUse != 0 ~ false ~ redis+mysql,queue,exec,split ~ FAULT trigger id ran twice",
                 "an id that did not run during a split is kept ~ lock.DeferredTriggers ~ return isServed ? next ~ return true ? next ~ redis+mysql,queue,exec,split ~ FAULT trigger lost",
             })
     void lockSimulationDetectsBrokenRuleOfTwoStores(

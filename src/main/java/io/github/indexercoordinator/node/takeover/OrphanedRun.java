@@ -266,8 +266,9 @@ final class OrphanedRun {
             if (held.isEmpty()) {
                 return status.storeErrors().containsKey(MysqlLockStore.NAME) ? Future.succeededFuture() : finish();
             }
-            return held.stream().allMatch(Holder::hasLapsed)
-                            && !status.storeErrors().isEmpty()
+            // The lease may have lasted longer in Redis than in MySQL.
+            boolean leaseEnded = readAt.compareTo(run.currentUntil().plus(run.ttl())) > 0;
+            return leaseEnded && held.stream().allMatch(Holder::hasLapsed)
                     ? node.locks()
                             .expire(run.locks(), held.get(0).ownerToken())
                             .onSuccess(sent -> node.onFreed().accept(run))

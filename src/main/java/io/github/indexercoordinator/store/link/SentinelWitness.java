@@ -35,6 +35,9 @@ final class SentinelWitness implements PrimaryWitness {
     /** The number of replicas that the sentinels last reported, including those that are down. */
     private OptionalInt knownReplicas = OptionalInt.empty();
 
+    /** The number of sentinels that they last reported. */
+    private int knownVoters;
+
     SentinelWitness(Vertx vertx, SentinelGroup group, RandomGenerator random) {
         this.vertx = vertx;
         this.group = group;
@@ -57,9 +60,12 @@ final class SentinelWitness implements PrimaryWitness {
                 .timeout(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
                 .recover(notYet ->
                         Future.any(bySentinels, confirmByReplicas(session)).mapEmpty())
-                .recover(neither -> Future.failedFuture(LinkFailure.unknown(session.title()
-                        + " may have been replaced: too few of the sentinels in redis.uris confirm it,"
-                        + " and not all of its replicas do")));
+                .recover(
+                        neither -> Future.failedFuture(
+                                LinkFailure.unknown(
+                                        session.title()
+                                                + " may have been replaced: too few of the sentinels in redis.uris confirm it,"
+                                                + " and not all of its replicas do; list all sentinels, and run SENTINEL RESET after replacing a server")));
     }
 
     /** One request to each sentinel. */
@@ -89,7 +95,11 @@ final class SentinelWitness implements PrimaryWitness {
         private void count(@Nullable Response reply) {
             Response state = requireNonNull(reply);
             voters = Math.max(voters, state.get("num-other-sentinels").toInteger() + 1);
-            mostReplicas = Math.max(mostReplicas, state.get("num-slaves").toInteger());
+            int replicas = state.get("num-slaves").toInteger();
+            mostReplicas = Math.max(mostReplicas, replicas);
+            // A sentinel that was restarted on the isolated side knows neither its peers nor any replica.
+            voters = replicas == 0 ? Math.max(voters, knownVoters) : voters;
+            knownVoters = voters;
             if (isVote(state)) {
                 votes++;
             }
@@ -98,8 +108,7 @@ final class SentinelWitness implements PrimaryWitness {
                 knownReplicas = OptionalInt.of(mostReplicas);
                 confirmed.tryComplete();
             } else {
-                // A sentinel that was restarted on the isolated side may know no replica.
-                knownReplicas = OptionalInt.of(Math.max(mostReplicas, knownReplicas.orElse(0)));
+                knownReplicas = OptionalInt.of(Math.max(Math.max(1, mostReplicas), knownReplicas.orElse(0)));
             }
         }
 

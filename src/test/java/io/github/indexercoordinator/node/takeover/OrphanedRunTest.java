@@ -130,6 +130,9 @@ final class OrphanedRunTest {
 
         time.advance(TTL);
         assertThat(frees(run)).isTrue();
+        assertThat(mysql.owner("dump")).as("the lease may last longer in Redis").isEqualTo(TOKEN);
+        time.advance(Duration.ofSeconds(4));
+        assertThat(frees(run)).isTrue();
 
         assertThat(mysql.owner("dump")).isEmpty();
     }
