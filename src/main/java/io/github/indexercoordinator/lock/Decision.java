@@ -403,7 +403,9 @@ public final class Decision {
      * be enough: if the ledger is outdated, that run may have completed already.
      */
     private static long nextRunAfter(long time, Ledger ledger) {
-        return Math.max(time, Math.max(ledger.wantedFence(), Math.max(ledger.fence(), ledger.settledFence()) + 1));
+        // Revoking an unfinished run settles the next token too.
+        long used = Math.max(ledger.fence() + (unfinished(ledger) ? 1 : 0), ledger.settledFence());
+        return Math.max(time, Math.max(ledger.wantedFence(), used + 1));
     }
 
     /** The fencing token that an earlier trigger with the same id wanted; empty outside the duplicate window. */

@@ -299,6 +299,16 @@ final class DecisionTest {
     }
 
     @Test
+    void queuedTriggerSurvivesARevocationAlthoughAStoresClockIsBehindTheRunsStart() {
+        Ledger queued = decide(begun(-1), true, false, QUEUE, trigger("t")).ledger();
+
+        Answer next = decide(queued.revoked("ops", NOW / 1000), false, false, QUEUE);
+
+        assertThat(next.kind()).isEqualTo(Kind.GRANTED);
+        assertThat(next.ledger().last().info().triggerId()).isEqualTo("t");
+    }
+
+    @Test
     void queuedRunKeepsItsTriggerWhenAnExecRunsFirst() {
         Ledger queued =
                 completed(decide(begun(9), true, false, QUEUE, trigger("t")).ledger());
