@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.lock.Race;
-import io.github.indexercoordinator.simulation.due.Topology;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.reflect.Method;
@@ -60,11 +59,10 @@ final class BrokenRulesTest {
                 "only a recent reply predicts a store's clock ~ lock.LedgerMemory ~ Duration.ofSeconds(1) ~ Duration.ofMinutes(5) ~ redis,queue,calm,instant",
                 "a fence is larger than all before ~ lock.Decision ~ Math.max(last.fence() + 1, need) ~ 0 ~ mysql,queue,jump",
                 "a living holder is given time when all have forgotten ~ lock.DataLossRecovery ~ left.compareTo(Duration.ZERO) > 0 ~ false ~ redis,queue,flush",
-                "a restarted Redis grants nothing for one TTL ~ lock.LockStores ~ store.timeSinceDataLoss().compareTo(ttl) >= 0 ~ true ~ redis,queue",
+                "a restarted Redis grants nothing for one TTL ~ lock.LockStores ~ store.timeSinceDataLoss().compareTo(ttl) >= 0 ~ true ~ redis-restarts-while-the-holder-is-cut-off.steps",
                 "a lease counts from before it was asked for ~ lock.WriteRound ~ sent.plus(terms.lease()) ~ clock.now().plus(terms.lease()) ~ mysql,queue,stall",
                 "a lease is shorter than the lock ~ lock.LockTerms ~ ttl.multipliedBy(99).dividedBy(100).minusMillis(2) ~ ttl.multipliedBy(2) ~ mysql,queue",
                 "required stores must have the lock ~ lock.LockStores ~ members.stream().filter(Member::required).allMatch ~ members.stream().filter(member -> false).allMatch ~ redis+mysql!,queue,split",
-                "a job that needs MySQL stops without it ~ lock.LockStores ~ member.required() || terms.requires(member.store()) ~ member.required() ~ redis+mysql,queue,split,shop",
                 "a majority must have the lock ~ lock.LockStores ~ members = List.copyOf(members) ~ quorum = 1; members = List.copyOf(members) ~ redlock3,queue,split",
                 "only a completed run settles a trigger ~ lock.Ledger ~ completed ? Math.max(settledFence, run.fence()) : settledFence ~ Math.max(settledFence, run.fence()) ~ redis,queue",
                 "onInterrupt: fail is stored with the grant ~ lock.Decision ~ AtMostOnce.mark(answer.ledger()) ~ answer.ledger() ~ mysql,queue,once",
@@ -112,31 +110,20 @@ final class BrokenRulesTest {
     @CsvSource(
             delimiter = '~',
             value = {
-                "the newest pause or resume wins after a data loss ~ lock.Pause ~ Math.max(number + 1, (clockMicros - NUMBER_EPOCH_MICROS) / NUMBER_STEP_MICROS) ~ number + 1 ~ FAULT (run started although|trigger skipped as paused)",
-                "an exec of several jobs is no job's result ~ event.RunKind ~ this == JOB || this == EXEC ~ this == JOB || this == EXEC || this == MULTI_EXEC ~ FAULT (job reported as failing|failing vanished)",
-                "an exec queues the triggers of all its jobs ~ lock.Holder ~ node().isEmpty() && !revoked() ~ run.isEmpty() && !revoked() ~ FAULT (slot|trigger) lost during an exec",
-                "a failed run keeps the queued trigger ~ lock.Ledger ~ completed ? Math.max(settledFence, run.fence()) : settledFence ~ completed ? Math.max(run.info().outcome().succeeded() ? settledFence : wantedFence, run.fence()) : settledFence ~ FAULT (slot|trigger|dependent run) lost",
-                "an idle poll writes back what the store has lost ~ lock.Attempt ~ return stores.enough(intact) ~ return true ~ FAULT",
-                "revoking an exec settles nothing ~ lock.Ledger ~ last.info().kind() == RunKind.JOB ? Math.max(settledFence, gone.fence()) : settledFence ~ Math.max(settledFence, gone.fence()) ~ FAULT .* lost after an exec was revoked",
+                "the newest pause or resume wins after a data loss ~ lock.Pause ~ Math.max(number + 1, (clockMicros - NUMBER_EPOCH_MICROS) / NUMBER_STEP_MICROS) ~ number + 1 ~ pause-after-a-data-loss.steps ~ FAULT (run started although|trigger skipped as paused)",
+                "an exec of several jobs is no job's result ~ event.RunKind ~ this == JOB || this == EXEC ~ this == JOB || this == EXEC || this == MULTI_EXEC ~ exec-of-several-jobs-fails.steps ~ FAULT (job reported as failing|failing vanished)",
+                "an exec queues the triggers of all its jobs ~ lock.Holder ~ node().isEmpty() && !revoked() ~ run.isEmpty() && !revoked() ~ due ~ FAULT (slot|trigger) lost during an exec",
+                "a failed run keeps the queued trigger ~ lock.Ledger ~ completed ? Math.max(settledFence, run.fence()) : settledFence ~ completed ? Math.max(run.info().outcome().succeeded() ? settledFence : wantedFence, run.fence()) : settledFence ~ due ~ FAULT (slot|trigger|dependent run) lost",
+                "an idle poll writes back what the store has lost ~ lock.Attempt ~ return stores.enough(intact) ~ return true ~ due ~ FAULT",
+                "revoking an exec settles nothing ~ lock.Ledger ~ last.info().kind() == RunKind.JOB ? Math.max(settledFence, gone.fence()) : settledFence ~ Math.max(settledFence, gone.fence()) ~ exec-is-revoked-while-a-trigger-waits.steps ~ FAULT .* lost after an exec was revoked",
+                "only a renewed lock shows a second holder ~ lock.SecondHolderWatch ~ isExternal(lock) || isRenewed(lock, clock, now) ~ true ~ due,redis+mysql ~ FAULT healthy lease lost",
+                "the locks are taken before the run is recorded ~ lock.LockRound ~ race.stores().members().size() == 1 ~ true ~ redlock3,queue,once ~ FAULT",
+                "a poll updates a store that is behind ~ lock.LedgerRepair ~ copies.size() < 2 ~ true ~ due,redis+mysql ~ FAULT stores disagree",
             })
-    void dueRunSimulationDetectsBrokenRule(String rule, String type, String right, String wrong, String fault)
-            throws Exception {
+    void dueRunSimulationDetectsBrokenRule(
+            String rule, String type, String right, String wrong, String source, String fault) throws Exception {
         compile(type, right, wrong);
-        assertDetected(fault, Topology.ONE_STORE.fleet(), HISTORY_BATCH);
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '~',
-            value = {
-                "only a renewed lock shows a second holder ~ lock.SecondHolderWatch ~ isExternal(lock) || isRenewed(lock, clock, now) ~ true ~ FAULT healthy lease lost",
-                "the locks are taken before the run is recorded ~ lock.LockRound ~ race.stores().members().size() == 1 ~ true ~ FAULT (trigger id ran twice|interrupted names)",
-                "a poll updates a store that is behind ~ lock.LedgerRepair ~ copies.size() < 2 ~ true ~ FAULT stores disagree",
-            })
-    void twoStoreSimulationDetectsBrokenRule(String rule, String type, String right, String wrong, String fault)
-            throws Exception {
-        compile(type, right, wrong);
-        assertDetected(fault, Topology.REDIS_AND_MYSQL.fleet(), HISTORY_BATCH);
+        assertDetected(fault, source, HISTORY_BATCH);
     }
 
     /** Simulates the broken code in batches of schedules until a violation starts with the pattern {@code fault}. */

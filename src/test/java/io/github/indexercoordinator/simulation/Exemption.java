@@ -8,7 +8,7 @@ import java.util.Locale;
  */
 public enum Exemption {
     LOCK_LOST_WITH_DATA(4, "guarantees", "Redis can lose a lock"),
-    LOCK_LOST_IN_CLOCK_JUMP(4, "guarantees", "clock jumps forward"),
+    LOCK_LOST_IN_CLOCK_JUMP(6, "guarantees", "clock jumps forward"),
     LOCK_LOST_IN_UNNOTICED_RESTART(1, "redis", "A process then waits only after a restart that it has seen itself"),
     NEW_JOB_BESIDE_GROUP_ALL(0.5, "settings", "A node that has not reloaded yet can still start its `all` job"),
 

@@ -34,9 +34,6 @@ final class PolicyChecker {
         if (!fleet.policy(command.indexer, command.node.id()).nodes().matches("n" + command.node.id())) {
             verdicts.fault("run on a node outside nodes", command.token);
         }
-        if (fleet.atMostOnce() && command.triggerId.isEmpty()) {
-            verdicts.fault("run without a trigger", command.token);
-        }
         starts.add(new Start(command, command.node.life()));
     }
 

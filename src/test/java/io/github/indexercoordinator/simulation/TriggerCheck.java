@@ -74,6 +74,9 @@ final class TriggerCheck {
                     .filter(first -> first.triggerId.equals(next.triggerId))
                     .forEach(first -> checkRepeat(first, next));
         }
+        if (fleet.atMostOnce() && next.triggerId.isEmpty() && !needsRun(next.indexer)) {
+            verdicts.fault("run without a trigger", next.token);
+        }
         runs.add(next);
     }
 

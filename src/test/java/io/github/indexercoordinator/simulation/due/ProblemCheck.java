@@ -154,6 +154,9 @@ final class ProblemCheck {
             facts.fault("healthy fleet sent a message", key);
         }
         if (!message.resolved()) {
+            if (problem.kind().equals("interrupted")) {
+                namedRuns.add(problem.notes().runId());
+            }
             notified.putIfAbsent(key, firstShown.getOrDefault(key, startOf(problem)));
             unannounced.removeIf(work -> announces(problem, work));
         } else if (notified.containsKey(key)) {
