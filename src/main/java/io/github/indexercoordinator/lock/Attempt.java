@@ -357,7 +357,7 @@ final class Attempt {
         race.memory().reconnects().decided(readAt);
         if (triggers.isEmpty()) {
             Obstacles obstacles = reading.obstacles();
-            boolean held = obstacles.jobTaken() && !obstacles.unrecorded(reading.ledger());
+            boolean held = obstacles.jobTaken() && !obstacles.hasLapsed() && !obstacles.unrecorded(reading.ledger());
             LedgerRepair.start(race, round.copies(), answer.ledger(), held);
         }
         long pauseLeftMicros = answer.ledger().pause().untilMicros() - reading.clock();

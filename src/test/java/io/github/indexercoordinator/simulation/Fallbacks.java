@@ -2,6 +2,7 @@ package io.github.indexercoordinator.simulation;
 
 import static io.github.indexercoordinator.simulation.World.MS;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.lock.LockOperations;
 import java.util.List;
 import java.util.Optional;
@@ -120,6 +121,7 @@ final class Fallbacks {
         nodes.forEach(node -> node.unsubscribed(server));
     }
 
+    @CanIgnoreReturnValue
     private SentTrigger trigger(Node node, String job) {
         SentTrigger trigger = new SentTrigger(job, "t" + world.now());
         node.trigger(trigger, false);
