@@ -198,7 +198,11 @@ final class Checker {
             // An exec whose command has exited does not wait for Redis to come back.
             boolean exec = commands.stream().anyMatch(run -> run.exec && run.token.equals(token));
             if (event.startsWith("lock-won") && !ended && !exec && issuerIsAlive(token)) {
-                verdicts.fault("lock-won without released", event + " in " + redis.name);
+                if (redis.lostEvents.contains(event)) {
+                    verdicts.exempt(Exemption.RELEASED_EVENT_LOST, event, redis.name + " had lost its record of it");
+                } else {
+                    verdicts.fault("lock-won without released", event + " in " + redis.name);
+                }
             }
         });
         commands.stream()

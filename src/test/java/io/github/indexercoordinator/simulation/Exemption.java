@@ -15,6 +15,7 @@ public enum Exemption {
     REPEAT_AFTER_DATA_LOSS(4, "jobs", "If Redis restarts empty or returns to an older state, a trigger can run again"),
     REPEAT_OF_UNSTORED_RESULT(8, "guarantees", "a run is repeated if its node cannot store the result"),
     WAITING_SLOT_AFTER_DATA_LOSS(0.5, "jobs", "a waiting slot or call can repeat a finished run"),
+    RELEASED_EVENT_LOST(2, "events", "The event can be missing after Redis has lost data"),
     EVENT_SENT_TWICE(5, "events", "After a lost reply or an outage, an event can arrive twice"),
 
     TRIGGER_MERGED_WITH_STARTING_RUN(4, "guarantees", "a different message that arrives within those 60 ms"),

@@ -58,7 +58,9 @@ final class Server {
     private final List<String> indexers;
     private final Consumer<LockEvent> subscribers;
     private final Deque<String> recentEvents = new ArrayDeque<>();
-    private final Set<String> lostEvents = new HashSet<>();
+    /** The events whose record the server has lost. */
+    final Set<String> lostEvents = new HashSet<>();
+
     private final double rate;
     private long offset;
     private MemoryLockStore memory;
