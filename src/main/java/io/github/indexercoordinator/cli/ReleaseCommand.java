@@ -69,7 +69,7 @@ final class ReleaseCommand extends Subcommand implements Callable<Integer> {
                     session.ask(servers -> servers.stores().operations().status(name));
             status.storeErrors()
                     .forEach((store, why) -> note(store + " is unavailable (" + why
-                            + "); a lock held only there remains, so repeat this command when it is back"));
+                            + "); a lock held only there remains, so check the lock again when it is back"));
             List<Holder> holders = holders(status);
             if (holders.isEmpty()) {
                 say(name + " is free; nothing to release");

@@ -112,6 +112,7 @@ final class FallbackFleet {
         return operations().status(job).result().seenBy(store.name()).ledger();
     }
 
+    @CanIgnoreReturnValue
     Node start(String name) {
         return new Node(name);
     }

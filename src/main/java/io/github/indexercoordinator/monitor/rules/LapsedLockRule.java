@@ -3,6 +3,7 @@ package io.github.indexercoordinator.monitor.rules;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.Reservation;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
@@ -38,15 +39,19 @@ final class LapsedLockRule implements HealthRule {
 
     private Problem problem(LockStatus lock, Holder holder, FleetSnapshot fleet) {
         String subject = Subjects.ofLock(lock.name());
-        String node = holder.node().orElse("its server");
+        String node = OwnerToken.node(holder.ownerToken().replace(OwnerToken.REVOKED, ""))
+                .orElse("its server");
+        String rerun = fleet.configuration().indexers().containsKey(lock.name())
+                ? ". That drops the run, so trigger the job again"
+                : "";
         return Problem.critical(
                         kind(),
                         subject,
                         subject + " stays locked: its run on " + node + " has stopped renewing the lock in MySQL,"
-                                + " and only Redis can show whether it has ended, but is unavailable to "
+                                + " and may continue on Redis, which is unavailable to "
                                 + StoreDownRule.reader(fleet),
                         "Restore Redis. Or check that " + node + " is off, and then: indexer-coordinator release "
-                                + HungExecRule.releaseArgument(lock.name(), fleet) + " --force --now")
+                                + HungExecRule.releaseArgument(lock.name(), fleet) + " --force --now" + rerun)
                 .withSince(fleet.at().plus(holder.remainingTtl().orElseThrow()));
     }
 }

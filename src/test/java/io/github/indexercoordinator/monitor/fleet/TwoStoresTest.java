@@ -140,7 +140,8 @@ final class TwoStoresTest {
                 .returns(Problem.Severity.CRITICAL, Problem::severity)
                 .extracting(Problem::remedy)
                 .isEqualTo("Restore Redis. Or check that web9 is off, and then:" + " indexer-coordinator release "
-                        + lock + " --force --now");
+                        + lock + " --force --now"
+                        + (lock.equals("feed") ? ". That drops the run, so trigger the job again" : ""));
 
         running.forEach(node -> node.toMysql.locks.forget());
         pass(90);

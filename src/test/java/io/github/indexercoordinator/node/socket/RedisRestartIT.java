@@ -69,7 +69,7 @@ final class RedisRestartIT extends LocalSocketSite {
             eventually("the node has seen the restart", () -> !"no".equals(client.request("recovering price")));
             eventually(
                     "the node is connected",
-                    () -> client.request("lock 0 other").contains("Redis has restarted"));
+                    () -> String.valueOf(client.request("lock 0 other")).contains("Redis has restarted"));
         }
 
         Process exec = call(launcher, "/none", "exec", "price", "--", "touch", "ran");
