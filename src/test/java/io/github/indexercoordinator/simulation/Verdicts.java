@@ -17,7 +17,7 @@ public final class Verdicts {
         }
     }
 
-    /** @param cause the lost write or the fault that explains this violation */
+    /** Excuses a violation, and names the lost write or the fault that explains it. */
     public void exempt(Exemption exemption, Object detail, Object cause) {
         if (findings.of(exemption.label()) == 0) {
             world.trace("%s: %s, because %s", exemption.label(), detail, cause);

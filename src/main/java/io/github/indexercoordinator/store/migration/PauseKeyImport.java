@@ -51,7 +51,9 @@ public final class PauseKeyImport {
                 }
             }
             done.add(subject);
-            return Future.succeededFuture(false);
+            // Another node may have copied the key since the view was read.
+            return Future.succeededFuture(
+                    found.stream().anyMatch(key -> !key.ledger().equals(view.ledgerText())));
         });
     }
 
