@@ -74,7 +74,7 @@ final class SimulationTest {
         mysql,queue        ~ 2051 ~ 20000
         redis+mysql!       ~ 2051 ~ 20000
         redis+mysql!,queue ~ 2051 ~ 20000
-        due                ~ 101  ~ 1500
+        due                ~ 401  ~ 1500
         due,redis+mysql    ~ 51   ~ 500
         due,redlock        ~ 26   ~ 500
         """)

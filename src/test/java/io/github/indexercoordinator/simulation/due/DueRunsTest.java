@@ -72,7 +72,7 @@ final class DueRunsTest {
 
     @Test
     void everyDueRunHappensOrIsReported() {
-        Findings found = Simulate.found(Topology.ONE_STORE.fleet(), 1, HISTORIES);
+        Findings found = Simulate.found(Topology.ONE_STORE.fleet(), 1, 4 * HISTORIES);
 
         assertFaultless(found, SITUATIONS);
     }
