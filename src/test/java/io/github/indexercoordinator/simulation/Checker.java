@@ -23,7 +23,7 @@ final class Checker {
     private final Verdicts verdicts;
     private final OverlapCheck overlaps;
     private final List<Command> commands = new ArrayList<>();
-    private final Map<String, Long> largestFence = new HashMap<>();
+    private final Map<String, Command> largestFence = new HashMap<>();
     private final Map<String, Long> orphans = new HashMap<>();
     private final Set<String> abandonedRuns = new HashSet<>();
     private boolean hadFault;
@@ -118,10 +118,19 @@ final class Checker {
         if (!fleet.jumps() && servers.stream().allMatch(server -> server.clock() < next.fence)) {
             verdicts.fault("fence in the future", next.token);
         }
-        if (next.fence <= largestFence.getOrDefault(next.indexer, 0L)) {
+        Command largest = largestFence.get(next.indexer);
+        if (largest == null || next.fence > largest.fence) {
+            largestFence.put(next.indexer, next);
+        } else if (servers.size() == 1
+                && servers.get(0).forgotAt >= largest.startedAt
+                && next.node.frozenUntil >= largest.startedAt) {
+            verdicts.exempt(
+                    Exemption.SMALLER_FENCE_AFTER_DATA_LOSS,
+                    next.token,
+                    "the store lost " + largest.token + " while the node was frozen");
+        } else {
             verdicts.fault("fence not larger", next.token);
         }
-        largestFence.merge(next.indexer, next.fence, Math::max);
     }
 
     // Checks that run twice a second

@@ -10,6 +10,7 @@ public enum Exemption {
     LOCK_LOST_WITH_DATA(4, "guarantees", "Redis can lose a lock"),
     LOCK_LOST_IN_CLOCK_JUMP(6, "guarantees", "clock jumps forward"),
     LOCK_LOST_IN_UNNOTICED_RESTART(1, "redis", "A process then waits only after a restart that it has seen itself"),
+    SMALLER_FENCE_AFTER_DATA_LOSS(0.5, "guarantees", "can get a smaller fencing token than the lost run"),
     NEW_JOB_BESIDE_GROUP_ALL(0.5, "settings", "A node that has not reloaded yet can still start its `all` job"),
 
     REPEAT_AFTER_DATA_LOSS(4, "jobs", "If Redis restarts empty or returns to an older state, a trigger can run again"),

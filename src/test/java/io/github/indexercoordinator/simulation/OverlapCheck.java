@@ -1,9 +1,9 @@
 package io.github.indexercoordinator.simulation;
 
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Decides whether a lost lock explains an overlap of two commands. */
@@ -14,9 +14,10 @@ final class OverlapCheck {
     private final Tenures tenures;
     private final Verdicts verdicts;
 
-    /** The nodes and jobs that can notice the latest flush, because they had read a run that it erased. */
-    private final Set<String> witnesses = new HashSet<>();
+    /** The nodes and jobs that can notice the latest flush, with the newest erased run that they had read. */
+    private final Map<String, Command> witnesses = new HashMap<>();
 
+    private List<Command> erasedRuns = List.of();
     private long witnessesWaitUntil = Long.MIN_VALUE;
 
     OverlapCheck(World world, Fleet fleet, List<Server> servers, Tenures tenures, Verdicts verdicts) {
@@ -33,12 +34,14 @@ final class OverlapCheck {
      */
     void beforeFlush(Server server, List<Node> nodes, List<Command> erased) {
         witnesses.clear();
-        if (servers.size() == 1 && (server.forgotAt < 0 || server.forgotAt + 2 * Fleet.TTL < world.now())) {
+        erasedRuns = erased;
+        if (servers.size() == 1
+                && (server.forgotAt < 0 || Math.max(server.forgotAt, server.startedAt) + 2 * Fleet.TTL < world.now())) {
             witnessesWaitUntil = world.now() + Fleet.HEARTBEAT;
             for (Command run : erased) {
                 nodes.stream()
                         .filter(node -> node.link(server).hasSeen(run))
-                        .forEach(node -> witnesses.add(witness(node, run.indexer)));
+                        .forEach(node -> witnesses.put(witness(node, run.indexer), run));
             }
         }
     }
@@ -62,7 +65,9 @@ final class OverlapCheck {
                 .findFirst();
         boolean hadToWait = !second.exec
                 && world.now() < witnessesWaitUntil
-                && witnesses.contains(witness(second.node, second.indexer));
+                && Optional.ofNullable(witnesses.get(witness(second.node, second.indexer)))
+                        .filter(known -> !isRestored(known))
+                        .isPresent();
         if (loss.isEmpty()) {
             verdicts.fault("overlap", overlap);
         } else if (hadToWait && loss.get().exemption() == Exemption.LOCK_LOST_WITH_DATA) {
@@ -70,6 +75,14 @@ final class OverlapCheck {
         } else {
             verdicts.exempt(loss.get().exemption(), overlap, loss.get().cause());
         }
+    }
+
+    /** Whether a late release has restored this run or a later one, which leaves the node no loss to notice. */
+    private boolean isRestored(Command known) {
+        Server only = servers.get(0);
+        return erasedRuns.stream()
+                .filter(run -> run.indexer.equals(known.indexer) && run.startedAt >= known.startedAt)
+                .anyMatch(run -> tenures.releasedSince(run, only, only.forgotAt));
     }
 
     private record Loss(Exemption exemption, String cause) {}

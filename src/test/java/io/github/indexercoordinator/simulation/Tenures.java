@@ -19,6 +19,7 @@ final class Tenures {
         private long renewed = Long.MIN_VALUE / 2;
         private long set = Long.MIN_VALUE / 2;
         private long freed = Long.MAX_VALUE;
+        private long lastRelease = -1;
         private boolean hasResult;
         private boolean reliesOnRedis;
     }
@@ -106,6 +107,12 @@ final class Tenures {
             tenure.hasResult = LedgerJson.parse(ledger).settledFence() >= run.fence;
         }
         tenure.freed = Math.min(tenure.freed, world.now());
+        tenure.lastRelease = world.now();
+    }
+
+    /** Whether the run's release has written its record to the server since this moment. */
+    boolean releasedSince(Command run, Server server, long moment) {
+        return of(run.token, server).lastRelease >= moment;
     }
 
     /** Whether the run's lease in the server is still valid. */

@@ -86,7 +86,7 @@ final class TriggerCheck {
             return;
         }
         String repeat = next.triggerId + " in " + first.token + " and " + next.token;
-        Optional<String> loss = lossOfWrite(first);
+        Optional<String> loss = lossOfWrite(first).or(() -> lossOfIdDuring(first));
         if (loss.isPresent()) {
             verdicts.exempt(Exemption.REPEAT_AFTER_DATA_LOSS, repeat, loss.get());
         } else if (!atMostOnce && !isResultStored(first)) {
@@ -117,6 +117,14 @@ final class TriggerCheck {
         // A frozen node may start its command up to one TTL after the grant was stored.
         long since = needsResult ? run.endedAt : Math.max(0, run.startedAt - Fleet.TTL);
         return lossAmong(had, since);
+    }
+
+    /** A data loss during the run, after which a node that has never read the id can take it for a new one. */
+    private Optional<String> lossOfIdDuring(Command run) {
+        List<Server> had = servers.stream()
+                .filter(server -> tenures.wasStored(run, server))
+                .toList();
+        return lossAmong(had, run.startedAt);
     }
 
     private Optional<String> lossAmong(List<Server> had, long since) {
