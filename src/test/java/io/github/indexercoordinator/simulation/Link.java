@@ -54,9 +54,9 @@ final class Link implements LockStore {
         lastAnswered.clear();
     }
 
-    /** Whether the node's current process has stored or read the record of this run. */
+    /** Whether the node's current process has stored or read the record of this run since the server started. */
     boolean hasSeen(Command run) {
-        return !run.exec && lastAnswered.getOrDefault(run.indexer, -1L) >= run.startedAt;
+        return !run.exec && lastAnswered.getOrDefault(run.indexer, -1L) >= Math.max(run.startedAt, server.startedAt);
     }
 
     boolean isResponding(String job) {
