@@ -116,6 +116,7 @@ final class Attempt {
                 obstacles.groupTaken(),
                 reading.clock(),
                 reading.earliestClock(),
+                race.memory().missingClockMicros(views.keySet(), readAt),
                 race.memory().storeClock().undatedFence(),
                 readAt,
                 stores.namesExcept(writable),

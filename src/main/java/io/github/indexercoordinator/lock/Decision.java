@@ -111,7 +111,7 @@ public final class Decision {
     private static Answer decideTriggers(
             Ledger stored, List<TriggerRequest> triggers, LockObservation locks, Terms terms, String token) {
         long clock = locks.clockMicros();
-        Ledger known = locks.lacksGrantor() ? stored : DeferredTriggers.accept(stored, terms.duplicateWindow(), clock);
+        Ledger known = locks.lacksGrantor() ? stored : DeferredTriggers.accept(stored, terms, locks);
         boolean running = locks.heldByLastRun() && unfinished(known);
         Demand demand = demand(known, triggers, running, locks, terms);
         Ledger ledger = demand.withDroppedSlots();
@@ -363,14 +363,18 @@ public final class Decision {
         if (trigger.followUp().isPresent()) {
             return followUpWant(ledger, trigger.followUp().get(), locks);
         }
-        long received = locks.clockMicros() - micros(locks.readAt().minus(trigger.receivedAt()));
+        // The last run's fencing token may come from the clock of a store that is missing now.
+        long latest = Math.max(locks.clockMicros(), locks.missingClockMicros());
+        long received = latest - micros(locks.readAt().minus(trigger.receivedAt()));
         long fence = ledger.fence();
         if (hasJobRunSince(received, ledger, locks) || (running && !terms.queuesWhenBusy())) {
             return fence; // The last run started after the trigger, or covers it under whenBusy: skip.
         }
         if (trigger.id().isEmpty() && !locks.missingStores().isEmpty()) {
             // Such a trigger is backdated, possibly to before a cancel that only the missing store has.
-            return nextRunAfter(locks.earliestClockMicros(), ledger);
+            // A run that the missing store has just granted by its own clock must not settle it either.
+            long inGrantor = locks.lacksGrantor() ? locks.missingClockMicros() : 0;
+            return nextRunAfter(Math.max(locks.earliestClockMicros(), inGrantor), ledger);
         }
         // Limit the arrival time to the earliest store clock, for two reasons. First, the arrival time is rounded up,
         // and a run whose fencing token is in the future would cover triggers that arrive after its start. Second, a

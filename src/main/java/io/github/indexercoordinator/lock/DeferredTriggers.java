@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.Ledger.Request;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /**
  * The trigger ids that a node has queued without the store that grants the lock. Other nodes may reach only that store,
@@ -43,6 +45,20 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
 
     /** Turns the ids that no node has decided meanwhile into ordinary triggers, and drops the others. */
     static Ledger accept(Ledger ledger, Duration duplicateWindow, long clockMicros) {
+        return accept(ledger, duplicateWindow, clockMicros, (key, want) -> false);
+    }
+
+    /** Also queues a run for each id that may have arrived after the last run's start, if the job needs that. */
+    static Ledger accept(Ledger ledger, Decision.Terms terms, LockObservation locks) {
+        return accept(
+                ledger,
+                terms.duplicateWindow(),
+                locks.clockMicros(),
+                (key, want) -> terms.queuesWhenBusy() && mayFollowLastRun(ledger, key, want, locks));
+    }
+
+    private static Ledger accept(
+            Ledger ledger, Duration duplicateWindow, long clockMicros, BiPredicate<String, Long> needsNextRun) {
         DeferredTriggers deferred = in(ledger);
         if (deferred.wants.isEmpty()) {
             return ledger;
@@ -52,6 +68,9 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
             long sinceEarlierUse = id.getValue() - ledger.triggerIds().getOrDefault(id.getKey(), id.getValue());
             return sinceEarlierUse != 0 && sinceEarlierUse / 1000 < duplicateWindow.toMillis();
         });
+        // Revoking the last run would settle the token after its own too.
+        long nextRun = Math.max(ledger.fence() + 2, ledger.settledFence() + 1);
+        unknown.replaceAll((key, want) -> needsNextRun.test(key, want) ? nextRun : want);
         // The tag stays the same, so a list that another node is extending without this store wins the merge.
         Ledger next = TriggerIds.add(ledger, unknown, clockMicros)
                 .with(FIELD, ledger.get(FIELD).orElseThrow().fence(), NONE);
@@ -63,6 +82,20 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
                 ? newest
                 : new Request("", newest.source(), newest.atMillis());
         return isServed ? next : queue(next, want, by);
+    }
+
+    /**
+     * Whether the last run's fencing token may cover a trigger only because the stores' clocks differ, or have drifted
+     * since by up to 1%.
+     */
+    private static boolean mayFollowLastRun(Ledger ledger, String key, long want, LockObservation locks) {
+        long lead = ledger.fence() - want;
+        long doubt = locks.clockMicros() - locks.earliestClockMicros() + (locks.clockMicros() - want) / 100;
+        RunInfo last = ledger.last().info();
+        return lead >= 0
+                && lead <= doubt
+                && last.kind() == RunKind.JOB
+                && !key.equals(TriggerRequest.key(last.request().triggerId()));
     }
 
     /** Queues a run with at least this fencing token. A queued trigger for the job's whole work keeps its place. */

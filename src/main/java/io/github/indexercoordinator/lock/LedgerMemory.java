@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,18 @@ public final class LedgerMemory {
                 .max(Comparator.comparing(Reply::at).thenComparingLong(Reply::clockMicros))
                 .map(last -> last.clockMicros() + now.minus(last.at()).toNanos() / 1000)
                 .orElse(ledger.fence());
+    }
+
+    /**
+     * What the latest clock of the other stores shows at least, given their last replies; 0 if there are none. A store's
+     * clock may run up to 1% slower than the boot clock.
+     */
+    long missingClockMicros(Set<LockStore> responding, Duration now) {
+        return replies.entrySet().stream()
+                .filter(reply -> !responding.contains(reply.getKey()))
+                .map(Map.Entry::getValue)
+                .mapToLong(last -> last.clockMicros() + now.minus(last.at()).toMillis() * 990)
+                .reduce(0, Math::max);
     }
 
     /** Drops the replies of store connections that have been closed. */

@@ -13,6 +13,7 @@ import java.util.List;
  * @param clockMicros the latest of the stores' clocks, since 1970
  * @param earliestClockMicros the earliest of the stores' clocks, but at most a minute before the latest. Within that
  *     limit, a run that another node acquires from these stores after this read has a larger fencing token.
+ * @param missingClockMicros what the latest clock of the missing stores showed at least, at {@code readAt}; 0 if unknown
  * @param undatedFence fencing tokens up to this one do not show when their run started; see {@link StoreClockWatch}
  * @param readAt when the read was sent, by the boot clock
  * @param missingStores the names of the stores that did not reply to the read, or to a later write
@@ -24,6 +25,7 @@ public record LockObservation(
         boolean groupTaken,
         long clockMicros,
         long earliestClockMicros,
+        long missingClockMicros,
         long undatedFence,
         Duration readAt,
         List<String> missingStores,
@@ -50,6 +52,7 @@ public record LockObservation(
                 /* groupTaken= */ true,
                 clockMicros,
                 earliestClockMicros,
+                missingClockMicros,
                 undatedFence,
                 readAt,
                 missingStores,

@@ -111,6 +111,7 @@ public record LockStatus(
                 /* groupTaken= */ false,
                 clockMicros,
                 clockMicros,
+                /* missingClockMicros= */ 0,
                 /* undatedFence= */ 0,
                 Duration.ZERO,
                 List.copyOf(storeErrors.keySet()),

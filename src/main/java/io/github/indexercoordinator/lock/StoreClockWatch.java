@@ -11,6 +11,9 @@ final class StoreClockWatch {
     /** Allows for the steps of the boot clock, and for small differences between the clocks of several stores. */
     private static final long TOLERANCE_MICROS = 1_000_000;
 
+    /** Until the clock has caught up, tokens are counted up from the last one. No run starts and ends this quickly. */
+    private static final long COUNTED_MICROS = 100;
+
     private long lastClockMicros;
     private Duration lastSeenAt = Duration.ZERO;
     private long undatedFence;
@@ -26,14 +29,15 @@ final class StoreClockWatch {
         // The store's clock may run up to 1% slower than the boot clock.
         long elapsedMicros = sentAt.minus(lastSeenAt).toMillis() * 990;
         long expected = lastClockMicros == 0 ? 0 : lastClockMicros + elapsedMicros;
-        if (clockMicros + TOLERANCE_MICROS < Math.max(expected, fence)) {
+        boolean isCounted = undatedFence > 0 && fence <= undatedFence + COUNTED_MICROS;
+        if (isCounted || clockMicros + TOLERANCE_MICROS < Math.max(expected, fence)) {
             undatedFence = Math.max(undatedFence, fence);
         }
         lastClockMicros = clockMicros;
         lastSeenAt = now;
     }
 
-    /** The largest fencing token that was issued before the clock was set back; 0 if it never was. */
+    /** The largest fencing token that was issued before a clock that was set back had caught up; 0 if none was. */
     long undatedFence() {
         return undatedFence;
     }

@@ -60,7 +60,7 @@ final class DecisionTest {
     @Test
     void queuedTriggerUsesTheClockOfTheStoreThatIsFurthestBehind() {
         LockObservation locks = new LockObservation(
-                false, false, false, NOW, NOW - SECOND, 0, RECEIVED_AT, List.of(), LockObservation.Doubt.NONE);
+                false, false, false, NOW, NOW - SECOND, 0, 0, RECEIVED_AT, List.of(), LockObservation.Doubt.NONE);
 
         Answer stored = Decision.decide(Ledger.NONE, List.of(trigger("t")), locks.blocked(), QUEUE, "mine");
 

@@ -75,6 +75,7 @@ final class EarlierLedgersTest {
                 /* groupTaken= */ false,
                 clock,
                 clock,
+                /* missingClockMicros= */ 0,
                 /* undatedFence= */ 0,
                 Duration.ZERO,
                 List.of(),

@@ -22,6 +22,7 @@ public final class LockInputs {
                 groupTaken,
                 clockMicros,
                 clockMicros,
+                /* missingClockMicros= */ 0,
                 /* undatedFence= */ 0,
                 readAt,
                 List.of(),

@@ -47,6 +47,7 @@ final class JobPolicyRulesTest {
                 1_000_000,
                 1_000_000,
                 0,
+                0,
                 Duration.ZERO,
                 List.of("redis"),
                 LockObservation.Doubt.NONE);
