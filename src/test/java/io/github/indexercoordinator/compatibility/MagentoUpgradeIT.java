@@ -142,8 +142,6 @@ final class MagentoUpgradeIT {
             JarNode interrupted = nodeRunning(job);
             int earlierHolds = holds(point);
             // Either node may get the run if the lock is left to expire, so this one stays down until the other has it.
-            // The lock expires if one of the run's connections was too brief to be identified, because the shop's
-            // account lacks PROCESS, and another account has defined its trigger.
             interrupted.stop();
             eventually("the other node takes over", Duration.ofMinutes(3), () -> holds(point) > earlierHolds);
             interrupted.start(jar);

@@ -44,10 +44,15 @@ public record PhpShop(StandInShop database, Path root) {
         return shop;
     }
 
-    /** Makes a shop on the shared server connect over TCP, so that a node can see its sessions. */
+    /**
+     * Makes a shop on the shared server connect over TCP, so that a node can see its sessions. The account also gets
+     * PROCESS, because another account has defined the shop's trigger. Without it, a killed run would keep its lock
+     * whenever one of its connections closed before the node had identified it.
+     */
     public void useTcp() throws Exception {
         MariadbProcess server = MariadbProcess.shared();
         database.execute("CREATE USER IF NOT EXISTS shop@'127.0.0.1'; GRANT ALL ON * TO shop@'127.0.0.1'");
+        database.execute("GRANT PROCESS ON *.* TO shop@'127.0.0.1'");
         replace("app/etc/env.php", server.socket().toString(), "127.0.0.1:" + server.port());
     }
 
