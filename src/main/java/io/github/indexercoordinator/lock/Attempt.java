@@ -387,7 +387,8 @@ final class Attempt {
         RaceOutcome outcome = new RaceOutcome.Recovering(wait, Optional.empty());
         Ledger known = reading.ledger();
         Ledger settled = SlotRun.copyMark(
-                known, Ledger.NONE.cancelledUpTo(known.settledFence()).withTriggerIds(known.triggerIds()));
+                known,
+                Ledger.NONE.cancelledUpTo(known.settledFence()).withTriggerIds(DeferredTriggers.decidedIds(known)));
         boolean isLost = reading.copies().values().stream()
                 .map(Copy::ledger)
                 .anyMatch(copy -> copy.settledFence() < settled.settledFence()

@@ -113,6 +113,13 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
         return want != null && want.equals(ledger.triggerIds().get(key));
     }
 
+    /** The ledger's other ids. A copy of a deferred id without its list would count as decided. */
+    static Map<String, Long> decidedIds(Ledger ledger) {
+        Map<String, Long> ids = new LinkedHashMap<>(ledger.triggerIds());
+        ids.keySet().removeIf(key -> isDeferred(ledger, key));
+        return ids;
+    }
+
     /** Merges the fencing tokens that an id wants in two ledgers, both of which have it. */
     static long mergeWants(String key, Ledger one, Ledger other) {
         long first = one.triggerIds().getOrDefault(key, 0L);
