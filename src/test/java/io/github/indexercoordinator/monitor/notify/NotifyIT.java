@@ -103,7 +103,8 @@ final class NotifyIT {
     @Test
     void notifyTestCommandReportsEachTarget() throws Exception {
         Files.writeString(
-                site.folder().resolve("web1.yaml"), sink.settings() + "    - slack: " + sink.url("/broken/s3cret"));
+                site.folder().resolve("web1.yaml"),
+                "redis: { topology: none }\n" + sink.settings() + "    - slack: " + sink.url("/broken/s3cret"));
 
         assertThat(run(69, "notify", "test").lines())
                 .containsExactly(
