@@ -31,7 +31,7 @@ final class WrongMysqlLoginIT {
             try (CoordinatorProcess node = start("run")) {
                 eventually("the node has started", () -> node.out().contains("dashboard at"));
                 for (String command : List.of(
-                        "status", "doctor", "trigger --wait a", "exec a -- true", "exec -q a -- true", "pause a")) {
+                        "status", "doctor", "trigger --wait=3s a", "exec a -- true", "exec -q a -- true", "pause a")) {
                     assertReportedOnce(outputOf(command));
                 }
                 assertReportedOnce(node.out());
