@@ -12,6 +12,7 @@ import io.github.indexercoordinator.testing.RespConnection;
 import io.github.indexercoordinator.testing.Site;
 import io.vertx.core.Vertx;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ final class Contender implements AutoCloseable {
     private static final int MILLIS_PER_TICK = 10;
 
     private final Kind kind;
+    private final String classPath;
     private final List<Process> jvms = new ArrayList<>();
     private @Nullable RedisProcess redis;
     private @Nullable MariadbProcess mariadb;
@@ -51,6 +53,13 @@ final class Contender implements AutoCloseable {
 
     Contender(Kind kind) {
         this.kind = kind;
+        classPath = System.getProperty("java.class.path");
+    }
+
+    /** The same contender with the nodes of another release. */
+    Contender(Kind kind, Baseline baseline) {
+        this.kind = kind;
+        classPath = baseline.jar() + File.pathSeparator + System.getProperty("java.class.path");
     }
 
     void start(Site site, Vertx vertx) throws Exception {
@@ -71,14 +80,16 @@ final class Contender implements AutoCloseable {
                     "-XX:-UsePerfData",
                     "-Xmx256m",
                     "-cp",
-                    System.getProperty("java.class.path"),
+                    classPath,
                     PeerProcess.class.getName(),
                     kind.name(),
                     number,
                     Integer.toString(port));
             jvm.environment().keySet().removeIf(variable -> variable.startsWith("COORDINATOR_"));
             jvm.environment()
-                    .put("XDG_STATE_HOME", site.folder().resolve(kind.name()).toString());
+                    .put(
+                            "XDG_STATE_HOME",
+                            site.folder().resolve(kind.name() + port).toString());
             jvms.add(jvm.redirectErrorStream(true).start());
             askAll("report");
         }

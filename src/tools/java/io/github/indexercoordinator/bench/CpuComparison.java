@@ -2,10 +2,10 @@ package io.github.indexercoordinator.bench;
 
 import io.github.indexercoordinator.testing.ClassArchive;
 import io.github.indexercoordinator.testing.NodeProcess;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -26,19 +26,16 @@ final class CpuComparison {
     }
 
     static void measure(Report report, String what, int roundSeconds, Scenario scenario) throws Exception {
-        String baseline = System.getenv().getOrDefault("BASELINE", "");
-        if (!baseline.isEmpty() && !Files.isRegularFile(Path.of(baseline))) {
-            throw new IllegalArgumentException("BASELINE must be the path of a release's jar: " + baseline);
-        }
+        Optional<Baseline> baseline = Baseline.fromEnvironment();
         List<LongSupplier> counters = new ArrayList<>();
         counters.add(scenario.start("current", ClassArchive.JAR));
-        if (!baseline.isEmpty()) {
-            counters.add(scenario.start("baseline", Path.of(baseline).toAbsolutePath()));
+        if (baseline.isPresent()) {
+            counters.add(scenario.start("baseline", baseline.get().jar()));
         }
         TimeUnit.SECONDS.sleep(IdlePart.WARM_UP_SECONDS);
         double[][] millis = millisPerMinute(counters, roundSeconds);
         report.row(what + ", ms of CPU a minute", Samples.of(millis[0]).spread("%.0f"));
-        if (!baseline.isEmpty()) {
+        if (baseline.isPresent()) {
             double[] ratios = IntStream.range(0, ROUNDS)
                     .mapToDouble(round -> millis[0][round] / millis[1][round])
                     .toArray();

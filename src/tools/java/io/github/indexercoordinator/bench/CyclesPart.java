@@ -9,10 +9,14 @@ import io.github.indexercoordinator.store.redis.DatabaseTag;
 import io.github.indexercoordinator.store.redis.RedisKeys;
 import io.github.indexercoordinator.store.redis.RedisLockStore;
 import io.github.indexercoordinator.testing.Site;
+import io.vertx.core.Closeable;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -42,8 +46,33 @@ final class CyclesPart implements Bench.Part {
                     "Redisson's lock (ours also publishes both events)",
                     Duel.fight(loops, publishing, redisson, MANY, 8_000));
         }
+        Optional<Baseline> baseline = Baseline.fromEnvironment();
+        if (baseline.isPresent()) {
+            compareReleases(report, loops, baseline.get(), vertx, uri);
+        }
         stores.close().await(10, TimeUnit.SECONDS);
         vertx.close().await(10, TimeUnit.SECONDS);
+    }
+
+    @SuppressWarnings("unchecked") // The baseline's class is a ReleaseCycle from a different class loader.
+    private static void compareReleases(Report report, Loops loops, Baseline baseline, Vertx vertx, String uri)
+            throws Exception {
+        ReleaseCycle current = new ReleaseCycle(vertx, uri);
+        var earlier = (Function<String, Future<?>>) baseline.classLoader()
+                .loadClass(ReleaseCycle.class.getName())
+                .getConstructor(Vertx.class, String.class)
+                .newInstance(vertx, uri);
+        Cycle ours = slot -> current.apply("new-" + slot);
+        Cycle theirs = slot -> earlier.apply("old-" + slot);
+        String what = "the baseline (both with events)";
+        // Lets the JVM compile the baseline's classes, and fills the ledgers of both sides alike.
+        loops.run(theirs, MANY, 100_000);
+        loops.run(ours, MANY, 100_000);
+        many(report, what, Duel.fight(loops, ours, theirs, MANY, 16_000));
+        one(report, what, Duel.fight(loops, ours, theirs, 1, 1000));
+        for (Closeable cycle : List.of(current, (Closeable) earlier)) {
+            Future.<Void>future(cycle::close).await(10, TimeUnit.SECONDS);
+        }
     }
 
     private static RedisLink link(Vertx vertx, String uri, String name) {
@@ -52,6 +81,10 @@ final class CyclesPart implements Bench.Part {
                 RedisAddress.of(uri, Duration.ofSeconds(5), name),
                 RandomGenerator.getDefault(),
                 LinkListener.NONE);
+    }
+
+    static LockStores stores(Vertx vertx, String uri) {
+        return stores(link(vertx, uri, "bench"), link(vertx, uri, "looks"));
     }
 
     static LockStores stores(RedisLink writes, RedisLink reads) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
@@ -20,6 +21,7 @@ import java.util.stream.DoubleStream;
 final class PeersPart implements Bench.Part {
     private static final int WARM_UP_SECONDS = 8;
     private static final int ROUNDS = 3;
+    private static final int BASELINE_ROUNDS = 5;
     private static final int ROUND_SECONDS = 3;
     private static final int LATENCY_SAMPLES = 40;
 
@@ -48,6 +50,12 @@ final class PeersPart implements Bench.Part {
                 List.of(Kind.FETCH, Kind.LOCK_AND_FETCH, Kind.QUARTZ).forEach(peer -> compare(report, ours, peer));
             }
             compare(report, Kind.COMMAND, Kind.SPAWN);
+            Optional<Baseline> baseline = Baseline.fromEnvironment();
+            if (baseline.isPresent()) {
+                for (Kind ours : List.of(Kind.REDIS, Kind.MYSQL, Kind.COMMAND)) {
+                    report.row(ours.label + " against the baseline", compare(ours, baseline.get(), site, vertx));
+                }
+            }
             idleMinute(report);
         } finally {
             contenders.values().forEach(Contender::close);
@@ -89,6 +97,23 @@ final class PeersPart implements Bench.Part {
                                         / samples(peer, Round::perSecond).median(),
                                 samples(ours, Round::cpuMillisPerRun).median()
                                         / samples(peer, Round::cpuMillisPerRun).median()));
+    }
+
+    /** Starts both sides anew, so that they are equally warm. */
+    private static String compare(Kind kind, Baseline baseline, Site site, Vertx vertx) throws Exception {
+        try (Contender ours = new Contender(kind);
+                Contender theirs = new Contender(kind, baseline)) {
+            for (Contender contender : List.of(ours, theirs)) {
+                contender.start(site, vertx);
+                contender.loop(WARM_UP_SECONDS);
+            }
+            double[] ratios = new double[BASELINE_ROUNDS];
+            for (int round = 0; round < ratios.length; round++) {
+                ratios[round] = ours.loop(ROUND_SECONDS).perSecond()
+                        / theirs.loop(ROUND_SECONDS).perSecond();
+            }
+            return "rate × " + Samples.of(ratios).spread("%.2f");
+        }
     }
 
     private void idleMinute(Report report) throws Exception {
