@@ -407,9 +407,12 @@ public final class Decision {
      * be enough: if the ledger is outdated, that run may have completed already.
      */
     private static long nextRunAfter(long time, Ledger ledger) {
-        // Revoking an unfinished run settles the next token too.
-        long used = Math.max(ledger.fence() + (unfinished(ledger) ? 1 : 0), ledger.settledFence());
-        return Math.max(time, Math.max(ledger.wantedFence(), used + 1));
+        return Math.max(time, Math.max(ledger.wantedFence(), firstUnusedFence(ledger)));
+    }
+
+    /** The lowest fencing token that only a new run can settle. Revoking an unfinished run settles the next one too. */
+    static long firstUnusedFence(Ledger ledger) {
+        return Math.max(ledger.fence() + (unfinished(ledger) ? 1 : 0), ledger.settledFence()) + 1;
     }
 
     /** The fencing token that an earlier trigger with the same id wanted; empty outside the duplicate window. */

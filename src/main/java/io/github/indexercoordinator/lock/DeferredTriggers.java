@@ -4,10 +4,8 @@ import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.Ledger.Request;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
@@ -68,8 +66,7 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
             long sinceEarlierUse = id.getValue() - ledger.triggerIds().getOrDefault(id.getKey(), id.getValue());
             return sinceEarlierUse != 0 && sinceEarlierUse / 1000 < duplicateWindow.toMillis();
         });
-        // Revoking the last run would settle the token after its own too.
-        long nextRun = Math.max(ledger.fence() + 2, ledger.settledFence() + 1);
+        long nextRun = Decision.firstUnusedFence(ledger);
         unknown.replaceAll((key, want) -> needsNextRun.test(key, want) ? nextRun : want);
         // The tag stays the same, so a list that another node is extending without this store wins the merge.
         Ledger next = TriggerIds.add(ledger, unknown, clockMicros)
@@ -103,8 +100,8 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
         if (ledger.hasQueuedTrigger() && PartialRuns.isWhole(ledger, ledger.nextTrigger())) {
             return ledger.requested(want, ledger.nextTrigger());
         }
-        long used = Collections.max(List.of(ledger.wantedFence(), ledger.fence(), ledger.settledFence()));
-        return ledger.requested(Math.max(want, used + 1), request);
+        long unused = Math.max(ledger.wantedFence() + 1, Decision.firstUnusedFence(ledger));
+        return ledger.requested(Math.max(want, unused), request);
     }
 
     /** Whether the ledger has this id only as a deferred one. */

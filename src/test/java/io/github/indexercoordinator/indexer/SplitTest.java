@@ -6,6 +6,8 @@ import io.github.indexercoordinator.indexer.FallbackFleet.Node;
 import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockOperations.Revoke;
+import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.testing.Eventually;
@@ -281,6 +283,27 @@ final class SplitTest {
 
         assertThat(fleet.runs()).isEmpty();
         assertThat(fleet.operations().status("feed").result().cancelledBy("t1")).contains("ops");
+    }
+
+    @Test
+    void forcedReleaseDoesNotDropATriggerThatWaitsForMysql() {
+        web1.trigger("export", "t1");
+        fleet.advanceSeconds(20);
+        fleet.mysql.unreachable = true;
+        web2.trigger("export", "t2");
+        String owner = fleet.ledgerIn(fleet.redis, "export").last().ownerToken();
+
+        var event = new LockStore.LockEvent("", "", "", "", false);
+        assertThat(fleet.operations()
+                        .revoke(new Revoke(List.of("export"), owner, false, "ops", event))
+                        .succeeded())
+                .isTrue();
+        fleet.advanceSeconds(TEN_TTLS);
+        assertThat(fleet.ledgerIn(fleet.redis, "export").hasPendingRun()).isTrue();
+        fleet.mysql.unreachable = false;
+        fleet.advanceSeconds(TEN_TTLS);
+
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly("t1", "t2");
     }
 
     @Test
