@@ -156,9 +156,10 @@ magento:
   ignoreCronJobs: []
 
 stop:
-  # How long a stopping node waits for running jobs before it kills them. Keep wait + lock.killGrace + 5s below
-  # Kubernetes' terminationGracePeriodSeconds. The systemd unit allows any value.
-  wait: 0s
+  # How long a stopping node waits for its runs before it kills them. auto waits up to 10m for a run that would not be
+  # repeated, and hands off the others at once. Keep the wait + lock.killGrace + 5s below Kubernetes'
+  # terminationGracePeriodSeconds. The systemd unit allows any value.
+  wait: auto
 
 http:
   # On any address other than loopback, triggers and reads also need the token.
@@ -230,8 +231,9 @@ defaults:
   waitForChildren: 5s
   # skip or queue
   whenBusy: skip
-  # repeat or fail. Use fail for jobs that are not safe to rerun, such as sending mail.
-  onInterrupt: repeat
+  # repeat or fail. Use repeat for jobs that are safe to rerun after a crash.
+  # If omitted: repeat for Magento's jobs and for jobs with retries, otherwise fail.
+  #onInterrupt: fail
   # A cron expression in quotes, such as "*/10 * * * *", "0 4 L * *", "@daily" or "@every 10s", or a list of them.
   schedule: ""
   scheduleZone: UTC
@@ -282,7 +284,7 @@ jobs:
   #  successCodes: [0, 24]
   #  waitForChildren: 5s
   #  whenBusy: queue
-  #  onInterrupt: repeat
+  #  onInterrupt: fail
   #  schedule: "30 4 * * *"
   #  scheduleZone: Europe/Berlin
   #  catchUp: 2h

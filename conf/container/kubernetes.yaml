@@ -15,7 +15,6 @@ data:
     http:
       host: 0.0.0.0
       publicUrl: https://jobs.example.com/ # the address of your Ingress, for the dashboard and for links in messages
-    stop: { wait: 90s }
     jobs:
       product_feed:
         command: php bin/export-feed.php
@@ -54,7 +53,7 @@ spec:
     metadata:
       labels: { app: indexer-coordinator }
     spec:
-      terminationGracePeriodSeconds: 110 # more than stop.wait + lock.killGrace + 5s
+      terminationGracePeriodSeconds: 620 # more than stop.wait (10m by default) + lock.killGrace + 5s
       shareProcessNamespace: true # the pause container reaps orphaned processes
       enableServiceLinks: false # a service named "coordinator" would set COORDINATOR_* variables
       securityContext:

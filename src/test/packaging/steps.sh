@@ -90,6 +90,7 @@ purge_package() {
 # usage: configure [YAML_LINE...]
 # Installs the package where it is missing, and writes both servers' configuration. An indented first line adds a job.
 # Both jobs append their server's name to /shared/JOB. "long" then runs until /shared/finish exists.
+# $LONG_SETTINGS replaces the settings that make it safe to rerun.
 configure() {
   each_server install_package
   # Its flock detects overlapping runs. In the job's command, it would cause a configuration warning.
@@ -104,7 +105,7 @@ door: { socket: /run/indexer-coordinator/door }
 defaults: { directory: /shared }
 indexers:
   quick: { command: [sh, -c, 'hostname >>quick'] }
-  long: { command: [/usr/local/bin/long-job] }
+  long: { command: [/usr/local/bin/long-job]${LONG_SETTINGS-, onInterrupt: repeat} }
 $(printf '%s\n' "$@")
 YAML
 }

@@ -16,6 +16,7 @@ import io.github.indexercoordinator.config.host.StateFolder;
 import io.github.indexercoordinator.config.host.ThisUser;
 import io.github.indexercoordinator.config.host.Version;
 import io.github.indexercoordinator.indexer.IndexerVerticle;
+import io.github.indexercoordinator.indexer.StopWait;
 import io.github.indexercoordinator.magento.MagentoInstallations;
 import io.github.indexercoordinator.node.HostResources;
 import io.github.indexercoordinator.node.NodeExposure;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -174,11 +176,7 @@ final class ForegroundNode implements NodeRunner {
         DaemonThreads.start("reload", () -> serveReloads(new Reloader(node, InstantSource.system())));
         reportReadiness(node);
         signalled.get();
-        Duration killTime = Duration.ofMillis(killTimeMs.get());
-        Duration limit = killTime.plus(node.configuration().current().stop().waitFor());
-        announceExit(vertx, limit);
-        var unused = signalledAgain.thenRun(() -> announceExit(vertx, killTime));
-        stop(vertx, deployment, limit);
+        stop(vertx, deployment, node, Duration.ofMillis(killTimeMs.get()));
     }
 
     /**
@@ -194,8 +192,7 @@ final class ForegroundNode implements NodeRunner {
      * miss triggers. A store that is down does not prevent the start.
      */
     private void reportReadiness(NodeVerticle node) throws InterruptedException {
-        CompletableFuture.anyOf(node.connectionsTried().toCompletionStage().toCompletableFuture(), signalled)
-                .join();
+        CompletableFuture.anyOf(completable(node.connectionsTried()), signalled).join();
         if (!signalled.isDone()) {
             SystemdNotifier.ready();
         }
@@ -222,9 +219,20 @@ final class ForegroundNode implements NodeRunner {
                         : failure);
     }
 
-    private static void stop(Vertx vertx, String deployment, Duration limit) throws InterruptedException {
+    private void stop(Vertx vertx, String deployment, NodeVerticle node, Duration killTime)
+            throws InterruptedException {
+        StopWait wait = node.stopWait();
         Future<?> stopped = vertx.undeploy(deployment);
-        SystemdNotifier.extendStopTimeout(limit.plus(EXIT_MARGIN));
+        SystemdNotifier.extendStopTimeout(wait.longest().plus(killTime).plus(EXIT_MARGIN));
+        Duration limit = killTime;
+        if (wait.configured().isPresent()) {
+            limit = limit.plus(wait.longest());
+        } else {
+            // The default wait is only for runs. It must not prolong a stop that a lock store delays.
+            awaitAny(wait.longest(), completable(node.waitEnded()), completable(stopped), signalledAgain);
+        }
+        announceExit(vertx, limit);
+        var unused = signalledAgain.thenRun(() -> announceExit(vertx, killTime));
         try {
             stopped.await(limit.toMillis(), TimeUnit.MILLISECONDS);
             LOG.info("stopped");
@@ -233,6 +241,18 @@ final class ForegroundNode implements NodeRunner {
                     .addKeyValue("limit", limit)
                     .log("the stop timed out; remaining locks are freed when their leases expire");
         }
+    }
+
+    private static void awaitAny(Duration limit, CompletableFuture<?>... events) throws InterruptedException {
+        try {
+            CompletableFuture.anyOf(events).get(limit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException over) {
+            // The stop continues in either case, and reports its own failure.
+        }
+    }
+
+    private static CompletableFuture<?> completable(Future<?> future) {
+        return future.toCompletionStage().toCompletableFuture();
     }
 
     private static Duration killTime(Configuration configuration) {

@@ -34,7 +34,6 @@ public class Application {
                 .redis(settings.getRequiredProperty("redis.url"))
                 .set("redis.topology", settings.getProperty("redis.topology", "standalone"))
                 .set("namespace", "reports:")
-                .set("stop.wait", "30s")
                 .meterRegistry(meters)
                 .onEvent(events::publishEvent)
                 .job("report", settings.getProperty("report.schedule", "@every 10s"), context -> reports.write());

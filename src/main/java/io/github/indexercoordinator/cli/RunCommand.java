@@ -11,8 +11,8 @@ import picocli.CommandLine.Command;
         description = {
             "Starts a node in the foreground.",
             "SIGHUP reloads the configuration without interrupting running jobs.",
-            "SIGTERM or SIGINT stops the node: it waits up to stop.wait for running jobs, kills the rest and"
-                    + " releases their locks. A second signal skips the wait."
+            "SIGTERM or SIGINT stops the node: it waits up to ten minutes for the runs that would not be repeated,"
+                    + " and hands off the others. stop.wait sets one wait for all runs. A second signal ends the wait."
         })
 final class RunCommand implements Callable<Integer> {
     private final CoordinatorCommand root;

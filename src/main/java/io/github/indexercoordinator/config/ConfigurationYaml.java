@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Prints the effective configuration as YAML, with secrets masked. */
 public final class ConfigurationYaml {
@@ -38,10 +39,7 @@ public final class ConfigurationYaml {
         }
         for (String name : Schema.namesIn(schemaPath)) {
             String path = prefix + name;
-            if (path.equals(Schema.LOCK_EARLY_TAKEOVER.path())
-                    && !configuration.settings().isGiven(Schema.LOCK_EARLY_TAKEOVER)) {
-                // An unset lock.earlyTakeover means neither true nor false, so it is not printed. Each job shows its
-                // effective value.
+            if (isDecidedPerJob(path)) {
                 continue;
             }
             if (path.equals(Schema.REDIS_URIS.path())
@@ -53,6 +51,13 @@ public final class ConfigurationYaml {
             entries.put(name, setting == null ? section(path, path + ".") : value(name, setting));
         }
         return entries;
+    }
+
+    /** Whether this key is unset, and its default depends on the job. Each job then shows its effective value. */
+    private boolean isDecidedPerJob(String path) {
+        return Stream.of(Schema.LOCK_EARLY_TAKEOVER, Schema.ON_INTERRUPT.inDefaults())
+                .anyMatch(key ->
+                        key.path().equals(path) && !configuration.settings().isGiven(key));
     }
 
     private Map<String, Object> job(IndexerSettings job) {

@@ -50,7 +50,7 @@ public record JobPolicy(
     /** The policy of a job that sets none of these keys. */
     public static final JobPolicy DEFAULT = new JobPolicy(
             Duration.ofSeconds(5),
-            OnInterrupt.REPEAT,
+            OnInterrupt.FAIL,
             List.of(),
             Duration.ZERO,
             List.of(),

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads each job's {@link JobPolicy}. */
-record JobPolicyReader(Values values) {
-    JobPolicy read(String id, ZoneId zone, boolean inheritedEarlyTakeover) {
+record JobPolicyReader(Values values, InterruptDefault interrupts) {
+    JobPolicy read(String id, List<String> command, ZoneId zone, boolean inheritedEarlyTakeover) {
         // A job named in defaults.after does not inherit that setting, because it would depend on itself.
         List<String> defaultAfter = values.inherited(Schema.AFTER);
         List<String> inheritedAfter = defaultAfter.contains(id) ? List.of() : defaultAfter;
@@ -16,10 +16,15 @@ record JobPolicyReader(Values values) {
         List<CronExpression> inheritedSlots =
                 values.has(Schema.EXPECT_EVERY.of(id)) ? List.of() : values.inherited(Schema.EXPECT_SCHEDULE);
         List<CronExpression> slots = values.of(id, Schema.EXPECT_SCHEDULE, inheritedSlots);
+        List<Duration> retries = values.of(id, Schema.RETRIES);
+        OnInterrupt inheritedOnInterrupt =
+                values.has(Schema.ON_INTERRUPT.inDefaults().path())
+                        ? values.inherited(Schema.ON_INTERRUPT)
+                        : interrupts.of(id, command, !retries.isEmpty());
         return new JobPolicy(
                 values.of(id, Schema.WAIT_FOR_CHILDREN),
-                values.of(id, Schema.ON_INTERRUPT),
-                values.of(id, Schema.RETRIES),
+                values.of(id, Schema.ON_INTERRUPT, inheritedOnInterrupt),
+                retries,
                 values.of(id, Schema.CATCH_UP),
                 values.of(id, Schema.AFTER, inheritedAfter),
                 new NodeSelector(values.of(id, Schema.NODES)),

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * The worker verticle of one job. It creates the job's {@link JobWorker}, and passes it the triggers, events and status
@@ -39,7 +40,8 @@ public final class IndexerVerticle extends VerticleBase {
 
     private final IndexerSettings settings;
     private final RunResources resources;
-    private final Supplier<Duration> stopWait;
+    private final Supplier<StopWait> stopWait;
+    private final Promise<Void> waitEnded = Promise.promise();
     private @Nullable JobWorker worker;
 
     /**
@@ -47,7 +49,7 @@ public final class IndexerVerticle extends VerticleBase {
      *
      * @param stopWait how long a running command may continue when the node stops
      */
-    public IndexerVerticle(IndexerSettings settings, RunResources resources, Supplier<Duration> stopWait) {
+    public IndexerVerticle(IndexerSettings settings, RunResources resources, Supplier<StopWait> stopWait) {
         this.settings = settings;
         this.resources = resources;
         this.stopWait = stopWait;
@@ -192,19 +194,32 @@ public final class IndexerVerticle extends VerticleBase {
         return worker == null ? Future.succeededFuture() : withinStopWait(worker.stop());
     }
 
+    /**
+     * Completes when the stopping node no longer lets a run of this job continue. The run may still be exiting. May be
+     * called from any thread.
+     */
+    public Future<Void> waitEnded() {
+        return waitEnded.future();
+    }
+
     private Future<Void> withinStopWait(Future<Void> runEnded) {
-        if (!runEnded.isComplete()) {
-            Duration limit = stopWait.get();
-            if (!limit.isZero()) {
-                LogLine.at(LOG, Level.INFO)
-                        .addKeyValue("indexer", settings.id())
-                        .addKeyValue("limitMs", limit.toMillis())
-                        .log("waiting for the run to finish");
+        JobWorker job = Objects.requireNonNull(worker);
+        StopWait wait = stopWait.get();
+        Duration limit = job.policyOfRun().map(wait::forRun).orElse(Duration.ZERO);
+        if (limit.isZero()) {
+            waitEnded.tryComplete();
+        } else {
+            LoggingEventBuilder line = LogLine.at(LOG, Level.INFO)
+                    .addKeyValue("indexer", settings.id())
+                    .addKeyValue("limitMs", limit.toMillis());
+            if (!wait.embedded()) {
+                line = line.addKeyValue("hint", "a second signal ends the wait");
             }
-            vertx.setTimer(
-                    Math.max(1, limit.toMillis()),
-                    waited -> Objects.requireNonNull(worker).interrupt());
+            line.log("waiting for the run to finish");
         }
-        return runEnded;
+        if (!runEnded.isComplete()) {
+            vertx.setTimer(Math.max(1, limit.toMillis()), waited -> job.interrupt());
+        }
+        return runEnded.onComplete(ended -> waitEnded.tryComplete());
     }
 }

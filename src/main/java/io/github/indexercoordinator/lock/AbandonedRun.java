@@ -112,7 +112,7 @@ public record AbandonedRun(
                 .orElse(ledger);
     }
 
-    private static Optional<AbandonedRun> of(Ledger ledger, long fence) {
+    static Optional<AbandonedRun> of(Ledger ledger, long fence) {
         return ledger.get(FIELD, fence).flatMap(value -> value);
     }
 

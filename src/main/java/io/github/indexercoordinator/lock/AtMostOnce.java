@@ -39,10 +39,32 @@ public final class AtMostOnce {
      * command never started, or has saved its progress and stopped for a deployment.
      */
     public static Ledger withdraw(Ledger ledger, String token) {
-        return unsettledMark(ledger)
+        return ledger.get(MARK)
                 .filter(mark -> mark.value().equals(token))
-                .map(mark -> ledger.with(MARK, mark.fence(), ""))
+                .map(mark -> requeueWithdrawn(ledger.with(MARK, mark.fence(), "")))
                 .orElse(ledger);
+    }
+
+    /**
+     * Requests a run in place of one that was abandoned before the withdrawal of its mark had arrived, unless an
+     * operator has cancelled it or a later run has completed.
+     */
+    static Ledger requeueWithdrawn(Ledger ledger) {
+        long fence = ledger.settledFence();
+        boolean isWithdrawn = ledger.get(MARK, fence).filter(String::isEmpty).isPresent();
+        if (!isWithdrawn
+                || AbandonedRun.of(ledger, fence).isEmpty()
+                || Cancellation.lastRequest(ledger).toEpochMilli() >= fence / 1000) {
+            return ledger;
+        }
+        Ledger reopened = AbandonedRun.withdraw(ledger, fence);
+        if (reopened.hasPendingRun()) {
+            return reopened;
+        }
+        // The trigger's id must count as unserved again, or the new run would not carry it.
+        Map<String, Long> ids = new HashMap<>(ledger.triggerIds());
+        ids.computeIfPresent(TriggerRequest.key(ledger.nextTrigger().triggerId()), (id, want) -> fence + 1);
+        return reopened.withTriggerIds(ids).requested(fence + 1, ledger.nextTrigger());
     }
 
     /**

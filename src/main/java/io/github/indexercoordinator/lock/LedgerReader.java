@@ -81,7 +81,7 @@ final class LedgerReader {
                 views.values().stream().mapToLong(View::clockMicros).summaryStatistics();
         long clock = clocks.getMax();
         Obstacles obstacles = Obstacles.in(views, copies, terms, token);
-        merged = TrackedRun.closeCancelled(merged);
+        merged = AtMostOnce.requeueWithdrawn(TrackedRun.closeCancelled(merged));
         if (stored.size() > 1) {
             List<String> owners =
                     obstacles.holders().stream().map(Holder::ownerToken).toList();

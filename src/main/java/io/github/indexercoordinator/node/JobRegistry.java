@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.indexer.IndexerVerticle;
 import io.github.indexercoordinator.indexer.RunResources;
+import io.github.indexercoordinator.indexer.StopWait;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
 import io.vertx.core.Context;
@@ -34,6 +35,7 @@ final class JobRegistry {
     private final Context context;
     private final LiveConfiguration live;
     private final RunResources resources;
+    private final Supplier<StopWait> stopWait;
     private final Function<Deployable, Future<String>> deployer;
     /** Includes removed jobs until their last run ends. */
     private final Map<String, DeployedJob> jobs = new ConcurrentHashMap<>();
@@ -48,11 +50,13 @@ final class JobRegistry {
             Vertx vertx,
             LiveConfiguration live,
             RunResources resources,
+            Supplier<StopWait> stopWait,
             Function<Deployable, Future<String>> deployer) {
         this.vertx = vertx;
         this.context = vertx.getOrCreateContext();
         this.live = live;
         this.resources = resources;
+        this.stopWait = stopWait;
         this.deployer = deployer;
     }
 
@@ -92,6 +96,12 @@ final class JobRegistry {
                         .toList()));
     }
 
+    /** Completes when the stopping node no longer lets any run continue. */
+    Future<?> waitEnded() {
+        return Future.join(
+                jobs.values().stream().map(job -> job.verticle().waitEnded()).toList());
+    }
+
     /** Completes when all runs have ended and released their locks. */
     Future<?> stop() {
         stopped = true;
@@ -128,8 +138,7 @@ final class JobRegistry {
         String id = settings.id();
         DeployedJob job = jobs.get(id);
         if (job == null) {
-            IndexerVerticle verticle = new IndexerVerticle(
-                    settings, resources, () -> live.current().stop().waitFor());
+            IndexerVerticle verticle = new IndexerVerticle(settings, resources, stopWait);
             return deployer.apply(verticle).map(deployment -> {
                 jobs.put(id, new DeployedJob(verticle, deployment, settings));
                 return deployment;

@@ -11,6 +11,7 @@ import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.ThreadLifetime;
 import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.NodePhase;
+import io.github.indexercoordinator.indexer.StopWait;
 import io.github.indexercoordinator.monitor.fleet.EnvPhpProblem;
 import io.github.indexercoordinator.monitor.fleet.ReloadProblems;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
@@ -217,7 +218,8 @@ public final class NodeVerticle extends VerticleBase {
                 : Optional.empty();
         node.magento.start();
         configuration.onChange(next -> warnAboutTimeZones());
-        JobRegistry jobs = new JobRegistry(vertx, configuration, node.runResources(), job -> deploy(job, workers()));
+        JobRegistry jobs = new JobRegistry(
+                vertx, configuration, node.runResources(), this::stopWait, job -> deploy(job, workers()));
         registry = jobs;
         ThreadLifetime.retain();
         return deployAll(node.notifiers(), new DeploymentOptions(), reporters)
@@ -363,6 +365,17 @@ public final class NodeVerticle extends VerticleBase {
                     stopInOrder().onComplete(stopped -> ((VertxInternal) vertx).removeCloseHook(stopBeforeVertxCloses));
         }
         return stopping;
+    }
+
+    /** {@return how long a stop lets the runs continue} */
+    public StopWait stopWait() {
+        return new StopWait(configuration.current().stop().waitFor(), !exposure.ownsJvm());
+    }
+
+    /** {@return a future that completes when the stopping node no longer lets any run continue} */
+    public Future<?> waitEnded() {
+        JobRegistry jobs = registry;
+        return jobs == null ? Future.succeededFuture() : jobs.waitEnded();
     }
 
     private Future<?> stopInOrder() {

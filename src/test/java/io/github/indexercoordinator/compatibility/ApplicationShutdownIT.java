@@ -58,7 +58,7 @@ final class ApplicationShutdownIT {
     @Test
     void runThatFailsWhileVertxClosesIsAbandonedWithOnInterruptFail() throws Exception {
         Promise<Void> work = Promise.promise();
-        startRun(EmbeddedNode.builder(vertx).set("defaults.onInterrupt", "fail"), context -> work.future());
+        startRun(EmbeddedNode.builder(vertx).set("jobs.report.onInterrupt", "fail"), context -> work.future());
 
         Future<Void> closed = vertx.close();
         work.fail("the pool is closed");
@@ -168,7 +168,7 @@ final class ApplicationShutdownIT {
     }
 
     private static EmbeddedNode.Builder configure(EmbeddedNode.Builder builder, String redis) {
-        builder.set("stop.wait", "1m");
+        builder.set("stop.wait", "1m").set("defaults.onInterrupt", "repeat");
         if (redis.equals(NO_STORE)) {
             return builder.set("redis.topology", "none");
         }

@@ -45,12 +45,12 @@ class ShippedConfigurationTest {
 
     /**
      * An active {@code shell: sh} would suppress warnings, an active {@code waitAfterStart: true} would change the
-     * hash, and older releases reject these job and lock keys.
+     * hash, an active {@code onInterrupt: fail} would apply to the indexers, and older releases reject these job and lock keys.
      */
     private static boolean isCommentedOut(Key<?> key) {
         return key.path()
                 .matches("redis\\.(uris|waitAfterStart)|mysql\\..*|lock\\.earlyTakeover"
-                        + "|defaults\\.(shell|envFile|maskFile|warnOnOutput|failures|enabled|description)");
+                        + "|defaults\\.(onInterrupt|shell|envFile|maskFile|warnOnOutput|failures|enabled|description)");
     }
 
     @Test

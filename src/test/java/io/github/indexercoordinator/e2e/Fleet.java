@@ -64,12 +64,13 @@ public final class Fleet {
     }
 
     /**
-     * Returns settings with a short heartbeat and kill grace, and with the given jobs, whose command is {@code true}.
+     * Returns settings with a short heartbeat and kill grace, and with the given jobs. Their command is {@code true},
+     * and they are repeated after an interruption.
      */
     static String settings(String ttl, String... indexers) {
         return """
                 lock: { ttl: %s, heartbeat: 300ms, killGrace: 200ms }
-                defaults: { command: ["true"], directory: /tmp }
+                defaults: { command: ["true"], onInterrupt: repeat, directory: /tmp }
                 indexers: { %s }
                 """.formatted(
                 ttl,

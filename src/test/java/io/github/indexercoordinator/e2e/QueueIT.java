@@ -23,7 +23,7 @@ final class QueueIT {
     private static final int NODES = 3;
     private static final String SETTINGS = """
             lock: { ttl: %s, heartbeat: 300ms, killGrace: 200ms, minInterval: 0s }
-            defaults: { command: ["true"], directory: /tmp, whenBusy: queue }
+            defaults: { command: ["true"], directory: /tmp, whenBusy: queue, onInterrupt: repeat }
             indexers: { price: {} }
             """;
 

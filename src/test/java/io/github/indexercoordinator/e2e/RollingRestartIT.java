@@ -25,7 +25,7 @@ final class RollingRestartIT {
     private static final int RUNS_BETWEEN = 10;
     private static final String SETTINGS = """
             lock: { ttl: 20s, heartbeat: 1s, killGrace: 200ms, minInterval: 0s }
-            defaults: { command: ["true"], directory: /tmp, whenBusy: queue }
+            defaults: { command: ["true"], directory: /tmp, whenBusy: queue, onInterrupt: repeat }
             indexers:
               price: { whenBusy: skip }
               stock: {}

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.e2e;
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -102,6 +103,85 @@ final class StopIT {
     }
 
     @Test
+    void defaultStopWaitsOnlyForTheRunThatWouldNotBeRepeated(@TempDir Path folder) throws Exception {
+        NodeProcess node = startWithDefaults(folder);
+        try {
+            Node other = fleet.deploy("web2", Fleet.settings("60s", "catalog_product_price"));
+            other.awaitReady();
+
+            node.process().destroy();
+
+            assertThat(other.events().first("lock-won", "catalog_product_price").getString("reason"))
+                    .isEqualTo("handoff");
+            assertThat(node.lastLines(100))
+                    .filteredOn(line -> line.contains("waiting for the run to finish"))
+                    .singleElement(STRING)
+                    .contains("indexer=newsletter", "limitMs=600000", "a second signal ends the wait");
+            Files.writeString(folder.resolve("go"), "");
+            assertThat(node.process().onExit().get(1, TimeUnit.MINUTES).exitValue())
+                    .isZero();
+            assertThat(folder.resolve("newsletter")).hasContent("started\nsent");
+        } finally {
+            node.process().destroyForcibly();
+        }
+    }
+
+    @Test
+    void secondSignalEndsTheDefaultWait(@TempDir Path folder) throws Exception {
+        NodeProcess node = startWithDefaults(folder);
+        try {
+            node.process().destroy();
+            eventually("the node waits", () -> node.lastLines(100).toString().contains("waiting for the run"));
+
+            node.process().destroy();
+
+            assertThat(node.process().onExit().get(1, TimeUnit.MINUTES).exitValue())
+                    .isZero();
+            assertThat(folder.resolve("newsletter")).hasContent("started");
+            assertThat(node.lastLines(100))
+                    .anyMatch(line -> line.contains("newsletter") && line.contains("abandoned=true"));
+        } finally {
+            node.process().destroyForcibly();
+        }
+    }
+
+    /** Starts a node with a run of a newsletter, which ends when the file {@code go} exists, and an endless reindex. */
+    private NodeProcess startWithDefaults(Path folder) throws Exception {
+        NodeProcess node = NodeProcess.start("web1", folder, """
+                redis: { waitAfterStart: false, uris: '%s' }
+                defaults: { directory: '%s' }
+                jobs:
+                  newsletter:
+                    command: [sh, -c, 'echo started >> newsletter; until [ -e go ]; do sleep 0.1; done; echo sent >> newsletter']
+                  catalog_product_price: { command: [sh, -c, 'touch price; exec sleep infinity'] }
+                """.formatted(redis.uri(), folder));
+        node.awaitReady();
+        fleet.trigger("newsletter", "t-1");
+        fleet.trigger("catalog_product_price", "t-2");
+        eventually(
+                "both jobs have started",
+                () -> Files.exists(folder.resolve("newsletter")) && Files.exists(folder.resolve("price")));
+        return node;
+    }
+
+    @Test
+    void embeddedNodeInterruptsARunAfterTheShorterDefaultWait() throws Exception {
+        Node node = fleet.start("web1", Fleet.settings("60s", "price").replace("onInterrupt: repeat, ", ""));
+        node.request("price", "t-1");
+        Command command = node.command("price");
+
+        Future<Void> stopping = node.undeploy();
+
+        isRenewed(node);
+        assertThat(command.stopped().isComplete()).isFalse();
+        command.stopped().await(1, TimeUnit.MINUTES);
+        command.exit(143);
+        answer(stopping);
+        assertThat(node.events().first("released", "price").getBoolean("abandoned"))
+                .isTrue();
+    }
+
+    @Test
     void drainingNodeStoresTriggersForItsSuccessor() throws Exception {
         Node only = fleet.start("web1", waiting("30m"));
         only.request("price", "t-1");
@@ -195,6 +275,7 @@ final class StopIT {
                 redis: { waitAfterStart: false, uris: '%s' }
                 lock: { killGrace: 200ms }
                 indexers: { price: { command: [sh, -c, 'touch started; exec sleep infinity'], directory: '%s' } }
+                defaults: { onInterrupt: repeat }
                 """.formatted(redis.uri(), folder));
         try {
             node.awaitReady();

@@ -55,7 +55,8 @@ final class FallbackFleet {
     private int tokens;
 
     FallbackFleet(Path folder, String jobs) throws Exception {
-        Path file = Files.writeString(folder.resolve("c.yaml"), "defaults: { command: [work] }\nindexers:\n" + jobs);
+        Path file = Files.writeString(
+                folder.resolve("c.yaml"), "defaults: { command: [work], onInterrupt: repeat }\nindexers:\n" + jobs);
         configuration = new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "unused").load(file);
         launcher.onStart(command -> {
             commands.add(command);

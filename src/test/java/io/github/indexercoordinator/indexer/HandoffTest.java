@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A run of the node "first" is interrupted. The node "old" has waited for it longer than the node "young". */
 final class HandoffTest {
-    private static final String JOBS = "indexers: { a: {} }";
+    private static final String JOBS = "indexers: { a: { onInterrupt: repeat } }";
 
     private final VirtualFleet fleet;
 

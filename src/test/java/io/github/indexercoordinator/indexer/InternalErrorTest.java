@@ -65,7 +65,8 @@ final class InternalErrorTest {
     private boolean throwsError;
 
     InternalErrorTest(@TempDir Path folder) throws Exception {
-        Path file = Files.writeString(folder.resolve("c.yaml"), "jobs: { price: { command: [work] } }");
+        Path file = Files.writeString(
+                folder.resolve("c.yaml"), "jobs: { price: { command: [work], onInterrupt: repeat } }");
         configuration = new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(file);
         launcher.onStart(command -> time.after(WORK, () -> command.exit(0)));
     }

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.indexer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.VirtualFleet;
@@ -25,7 +26,7 @@ final class OnInterruptTest {
     void nodeWithAnOlderConfigurationDoesNotRepeatACrashedRun() throws Exception {
         fleet.start(JOBS, "web1");
         fleet.trigger("web1", "a", "t1");
-        fleet.start("indexers: { a: {} }", "web2");
+        fleet.start("indexers: { a: { onInterrupt: repeat } }", "web2");
         fleet.kill("web1");
         fleet.advanceSeconds(300);
 
@@ -59,6 +60,70 @@ final class OnInterruptTest {
         assertThat(fleet.published("released", "outcome")).containsExactly("interrupted");
         assertThat(fleet.runs()).hasSize(1);
         assertThat(AtMostOnce.lastFailureWasAbandoned(fleet.ledger("a"))).isFalse();
+    }
+
+    @Test
+    void runWhoseCommandNeverStartedRunsAlthoughADifferentNodeHasAbandonedIt() throws Exception {
+        abandonBeforeTheCommandStarts();
+
+        fleet.reconnect("web1");
+        fleet.advanceSeconds(300);
+
+        assertThat(fleet.runs()).hasSize(1);
+        fleet.exit(0, 0);
+        fleet.advanceSeconds(300);
+        assertThat(fleet.runs()).hasSize(1);
+        assertThat(fleet.published("lock-won", "triggerId")).containsExactly("t1", "t1");
+        assertThat(AbandonedRun.newest(fleet.ledger("a"))).isEmpty();
+    }
+
+    @Test
+    void cancelledRunWhoseCommandNeverStartedDoesNotRun() throws Exception {
+        abandonBeforeTheCommandStarts();
+        assertThat(fleet.operations().dropPending("a", "ops").succeeded()).isTrue();
+
+        fleet.reconnect("web1");
+        fleet.advanceSeconds(300);
+
+        assertThat(fleet.runs()).isEmpty();
+    }
+
+    @Test
+    void runWhoseCommandNeverStartedDoesNotFollowTheRunThatReplacedIt() throws Exception {
+        abandonBeforeTheCommandStarts();
+        fleet.trigger("web2", "a", "t2");
+        fleet.exit(0, 0);
+
+        fleet.reconnect("web1");
+        fleet.advanceSeconds(300);
+
+        assertThat(fleet.runs()).containsExactly("a@web2#1");
+    }
+
+    private void abandonBeforeTheCommandStarts() throws Exception {
+        fleet.start(JOBS, "web1", "web2");
+        JobWorker job = fleet.job("web1", "a");
+        job.trigger(new Trigger("a", Optional.of("t1"), "test"), granted -> {
+            fleet.cutOff("web1");
+            job.interrupt();
+        });
+        fleet.advanceSeconds(150);
+        assertThat(fleet.runs()).isEmpty();
+        assertThat(AtMostOnce.lastFailureWasAbandoned(fleet.ledger("a"))).isTrue();
+    }
+
+    @Test
+    void crashRepeatsNothingByDefault() throws Exception {
+        fleet.start("jobs: { newsletter: {}, catalog_product_price: {} }", "web1", "web2");
+        fleet.trigger("web1", "newsletter", "t1");
+        fleet.trigger("web1", "catalog_product_price", "t2");
+        fleet.kill("web1");
+        fleet.advanceSeconds(300);
+
+        assertThat(fleet.runs())
+                .containsExactly("newsletter@web1#1", "catalog_product_price@web1#1", "catalog_product_price@web2#2");
+        assertThat(AtMostOnce.lastFailureWasAbandoned(fleet.ledger("newsletter")))
+                .isTrue();
     }
 
     @Test

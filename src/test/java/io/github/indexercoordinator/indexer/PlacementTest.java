@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PlacementTest {
-    private static final String PINNED = "indexers: { a: { nodes: ['db*'] } }";
+    private static final String PINNED = "indexers: { a: { nodes: ['db*'], onInterrupt: repeat } }";
     private static final String LIMITED = "maxRuns: 1\nindexers: { a: { whenBusy: queue }, b: {}, c: {} }";
 
     private final VirtualFleet fleet;

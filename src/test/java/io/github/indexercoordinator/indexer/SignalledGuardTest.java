@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A guard stops its command without a request from the node, as after a TERM to every process of the service. */
 final class SignalledGuardTest {
-    private static final String JOBS = "indexers: { a: {} }";
+    private static final String JOBS = "indexers: { a: { onInterrupt: repeat } }";
     private static final int RESTARTS = 5;
 
     private final VirtualFleet fleet;

@@ -38,7 +38,7 @@ final class StatementWaitTest {
         fleet.useDatabase(database);
         fleet.start("""
                 lock: { ttl: 15s, heartbeat: 2s, killGrace: 1s }
-                jobs: { work: { timeout: 3s, whenBusy: queue%s } }
+                jobs: { work: { timeout: 3s, onInterrupt: repeat, whenBusy: queue%s } }
                 """.formatted(settings), "web1", "web2");
         fleet.trigger("web1", "work", "first");
         fleet.command(0).connect(3306);

@@ -74,7 +74,7 @@ final class StatusPart implements Bench.Part {
         StringBuilder yaml = new StringBuilder("""
                 redis: { waitAfterStart: false, uris: ["%s"] }
                 lock: { heartbeat: 1s }
-                defaults: { command: [sleep, "300"], directory: "%s", scheduleZone: Europe/Berlin }
+                defaults: { command: [sleep, "300"], directory: "%s", scheduleZone: Europe/Berlin, onInterrupt: repeat }
                 indexers:
                 """.formatted(site.redis().uri(), site.folder()));
         for (int job = 0; job < JOBS; job++) {

@@ -187,7 +187,7 @@ final class Rig implements AutoCloseable {
                 redis: { topology: %s,%s commandTimeout: 500ms }
                 %s
                 lock: { ttl: %ds, heartbeat: 1s, killGrace: 500ms, minInterval: 0s, earlyTakeover: true }
-                defaults: { command: [bash, "%s", "%s"], directory: /tmp, timeout: 60s }
+                defaults: { command: [bash, "%s", "%s"], directory: /tmp, timeout: 60s, onInterrupt: repeat }
                 indexers:
                 %s""".formatted(
                         MAX_RUNS,

@@ -70,7 +70,7 @@ final class Fleet {
     private String jobs() {
         return """
                 jobs:
-                  %s: { command: [bash, "%s", "%s"], directory: "%s", timeout: 1m }
+                  %s: { command: [bash, "%s", "%s"], directory: "%s", timeout: 1m, onInterrupt: repeat }
                   %s: { command: [sleep, "2"], directory: /tmp, whenBusy: queue }
                   %s: { command: [sleep, "4"], directory: /tmp, group: %s }
                   %s: { command: [sleep, "1"], directory: /tmp, group: %s }

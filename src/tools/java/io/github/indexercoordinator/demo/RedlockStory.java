@@ -97,7 +97,7 @@ final class RedlockStory {
         return """
                 redis: { topology: redlock, uris: [%s], commandTimeout: 300ms }
                 lock: { ttl: %dms, heartbeat: 1s, killGrace: 500ms, minInterval: 0s }
-                defaults: { directory: "%s" }
+                defaults: { directory: "%s", onInterrupt: repeat }
                 indexers:
                   %s: { command: [sleep, "300"] }
                   %s: { command: [sh, -c, "mkdir alone && sleep 0.1 && rmdir alone"], whenBusy: queue }

@@ -6,7 +6,7 @@ public final class RestartAdvice {
      * Advice that keeps a run with {@code onInterrupt: fail} from being lost, and any other run from being repeated.
      */
     public static final String DRAIN =
-            "A restart interrupts runs, so wait until the node has none, or let them finish with stop.wait";
+            "A restart interrupts the runs that outlast stop.wait, so wait until the node has no long run";
 
     /** Advice that keeps the nodes of one installation from using different locks. */
     public static final String STOP_ALL = "To move an installation to a different namespace or lock store,"

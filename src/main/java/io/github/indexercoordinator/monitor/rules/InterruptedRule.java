@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.lock.AbandonedRun;
 import io.github.indexercoordinator.lock.Interruptions;
 import io.github.indexercoordinator.lock.Ledger;
@@ -58,6 +59,11 @@ final class InterruptedRule extends JobRule {
                 + (run.byExec() ? "run its crontab line without --slot" : "indexer-coordinator trigger " + job.name());
     }
 
+    private static String prevention(JobStatus job, AbandonedRun run) {
+        boolean couldRepeat = !run.byExec() && job.settings().policy().onInterrupt() == OnInterrupt.FAIL;
+        return couldRepeat ? "If the job is always safe to rerun, set onInterrupt: repeat. " : "";
+    }
+
     private Problem abandoned(JobStatus job, AbandonedRun run) {
         String cause = run.byExec() ? "exec --slot" : "onInterrupt: fail";
         String what = run.unknown()
@@ -69,7 +75,7 @@ final class InterruptedRule extends JobRule {
                 .isPresent();
         String remedy = run.unknown() && alive
                 ? "Run " + run.runId() + " still holds its lock. Wait for its result before you run the job again"
-                : "Check what run " + run.runId() + " completed. " + rerun(job, run);
+                : "Check what run " + run.runId() + " completed. " + prevention(job, run) + rerun(job, run);
         return Problem.critical(kind(), job.name(), job.name() + what + " and is not repeated (" + cause + ")", remedy)
                 .withSince(run.at())
                 .withRun(run.runId());

@@ -206,7 +206,7 @@ final class TriggerWithoutEventsTest implements TriggerWait.Source {
 
     @Test
     void resentIdGetsItsOwnOutcomeAlthoughOtherIdsWereSkipped() throws Exception {
-        fleet.start("indexers: { a: {} }", "web1");
+        fleet.start("indexers: { a: { onInterrupt: repeat } }", "web1");
         fleet.trigger("web1", "a", ID);
         fleet.advanceSeconds(1);
         fleet.trigger("web1", "a", ID);
@@ -220,18 +220,18 @@ final class TriggerWithoutEventsTest implements TriggerWait.Source {
 
     @Test
     void skippedIdThatIsQueuedForATakeoverGetsTheTakeoversOutcome() throws Exception {
-        fleet.start("indexers: { a: {} }", "web2");
+        fleet.start("indexers: { a: { onInterrupt: repeat } }", "web2");
         fleet.trigger("web2", "a", "earlier");
         fleet.advanceSeconds(1);
         fleet.trigger("web2", "a", ID);
         fleet.kill("web2");
         fleet.advanceSeconds(120);
-        fleet.start("indexers: { a: {} }", "web1");
+        fleet.start("indexers: { a: { onInterrupt: repeat } }", "web1");
         assertThat(fleet.job("web1", "a").drain().succeeded()).isTrue();
         Future<ExitCode> code = triggerAndWait();
         fleet.advanceSeconds(60);
         assertThat(code.result()).isNull();
-        fleet.start("indexers: { a: {} }", "web2");
+        fleet.start("indexers: { a: { onInterrupt: repeat } }", "web2");
         fleet.advanceSeconds(60);
         fleet.exit(1, 1);
         fleet.advanceSeconds(3);

@@ -94,7 +94,7 @@ final class LostWorkTest {
 
     @Test
     void runThatKeepsBeingInterruptedIsReported() throws Exception {
-        String jobs = "indexers: { a: {} }";
+        String jobs = "indexers: { a: { onInterrupt: repeat } }";
         ObservedFleet shop = new ObservedFleet(fleet, jobs);
         fleet.trigger("web1", "a", "t1");
         for (int run = 0; run < 3; run++) {
@@ -229,7 +229,7 @@ final class LostWorkTest {
 
     @Test
     void takeoverThatWaitsForAnExecOfGroupAllIsReported() throws Exception {
-        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { group: all }, b: {} }");
+        ObservedFleet shop = new ObservedFleet(fleet, "indexers: { a: { group: all }, b: { onInterrupt: repeat } }");
         fleet.trigger("web2", "b", "t1");
         fleet.kill("web2");
         shop.exec("group.all");

@@ -43,7 +43,7 @@ final class RemediesTest {
 
     @Test
     void remedyForARepeatedlyInterruptedRunKeepsTheQueuedRun() throws Exception {
-        String jobs = "jobs: { a: { whenBusy: queue } }";
+        String jobs = "jobs: { a: { whenBusy: queue, onInterrupt: repeat } }";
         ObservedFleet shop = new ObservedFleet(fleet, jobs);
         fleet.trigger("web1", "a", "t1");
         for (int run = 0; run < 3; run++) {
@@ -118,7 +118,9 @@ final class RemediesTest {
         ObservedFleet shop = new ObservedFleet(fleet, jobs);
         fleet.trigger("web1", "a", "t1");
         restartNodeOf(0, jobs);
-        assertThat(remedy(shop, "interrupted a")).endsWith("indexer-coordinator trigger a");
+        assertThat(remedy(shop, "interrupted a"))
+                .contains("set onInterrupt: repeat")
+                .endsWith("indexer-coordinator trigger a");
 
         fleet.trigger("web1", "a", "t2");
         assertThat(remedy(shop, "interrupted a"))

@@ -59,7 +59,7 @@ final class RandomSetup {
         }
         addSometimes(keys, 4, dice.chance(0.5) ? "retries: [15s]" : "retries: [30s, 2m]");
         addSometimes(keys, 5, "whenBusy: queue");
-        addSometimes(keys, 6, "onInterrupt: fail");
+        addSometimes(keys, 3, "onInterrupt: fail");
         addSometimes(keys, 3, "group: " + dice.anyOf(List.of("one", "one", "two", "all")));
         job(name, keys);
     }

@@ -93,7 +93,9 @@ final class Setup {
                     case REDIS_AND_MYSQL -> REDIS + MYSQL;
                     case REDLOCK -> REDLOCK;
                 });
-        yaml.append("maxRuns: ").append(maxRuns).append("\ndefaults: { command: [work] }\nindexers:\n");
+        yaml.append("maxRuns: ")
+                .append(maxRuns)
+                .append("\ndefaults: { command: [work], onInterrupt: repeat }\nindexers:\n");
         jobs.forEach((job, keys) -> yaml.append("  %s: { %s }\n".formatted(job, keys)));
         return withAddedJob ? yaml + "  " + ADDED_JOB + ": { schedule: '2 2 * * *' }\n" : yaml.toString();
     }
