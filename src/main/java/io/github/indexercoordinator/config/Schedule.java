@@ -58,11 +58,6 @@ public record Schedule(CronExpression expression, ZoneId zone) {
     /** How Debian's cron would run this expression differently; empty if it would not. */
     List<String> differencesFromCron() {
         List<String> differences = new ArrayList<>();
-        if (expression.pattern().filter(CronPattern::cronSelectsDifferentDays).isPresent()) {
-            differences.add("runs when either the day or the weekday matches, but cron would require both;"
-                    + " for a day such as the first Monday or the last Friday, write * * MON#1 or * * FRIL after the time, or else"
-                    + " restrict one field and test the other in the command");
-        }
         if (expression.pattern().filter(CronPattern::isIntervalOnlyForCron).isPresent()
                 && zone.getRules().getTransitionRules().stream().anyMatch(this::runsDuring)) {
             differences.add("differs from cron at daylight saving changes in " + zone

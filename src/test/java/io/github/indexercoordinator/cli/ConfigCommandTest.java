@@ -21,7 +21,7 @@ class ConfigCommandTest {
     @Test
     void configCheckPrintsUpcomingTimesAndWarnings() throws Exception {
         CommandResult result =
-                run("config check", "indexers: { a: { schedule: '0 3 */2 * 1', scheduleZone: Asia/Tokyo } }");
+                run("config check", "indexers: { a: { schedule: '0 3 1-7 * 1', scheduleZone: Asia/Tokyo } }");
         assertThat(result.exitCode()).isZero();
         assertThat(result.out().lines())
                 .filteredOn(line -> line.endsWith("03:00 +09:00"))

@@ -70,7 +70,8 @@ class CronExpressionTest {
             try {
                 assertThat(times(text.toString())).as("%s", text).isSorted().doesNotHaveDuplicates();
             } catch (InvalidValueException rejected) {
-                assertThat(rejected.getMessage()).containsPattern("minute|hour|day|month|never runs|write a list");
+                assertThat(rejected.getMessage())
+                        .containsPattern("minute|hour|day|month|never runs|write a list|first is seconds");
             }
         }
     }
@@ -79,7 +80,9 @@ class CronExpressionTest {
         int iso = date.getDayOfWeek().getValue();
         boolean byDay = day.matches().test(date.getDayOfMonth());
         boolean byWeekday = weekday.matches().test(iso) || weekday.matches().test(iso % 7);
-        return (day.text().equals("*") || weekday.text().equals("*")) ? (byDay && byWeekday) : (byDay || byWeekday);
+        return (day.text().startsWith("*") || weekday.text().startsWith("*"))
+                ? (byDay && byWeekday)
+                : (byDay || byWeekday);
     }
 
     private GeneratedField field(int min, int max) {

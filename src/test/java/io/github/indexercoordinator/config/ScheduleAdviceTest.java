@@ -8,7 +8,6 @@ import java.time.LocalDateTime;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -104,7 +103,6 @@ final class ScheduleAdviceTest {
         0 9 1-8 * MON       | write "0 9 1-8 * *" and test the weekday in the job
         0 0 1 3/18 *        | write * in that field
         0 0 1 */18 *        | test the date in the job
-        0 3 1-7 * */7       | cron would require both
         """)
     void scheduleWarningExplainsWhenNoExactFormExists(String written, String advice) {
         assertThat(warningsOf(written)).singleElement().asString().contains(advice);
@@ -122,6 +120,7 @@ final class ScheduleAdviceTest {
         0 0 9 1-7 * MON     | write "0 9 * * MON#1"
         0 0 9 8-14 * 5      | write "0 9 * * FRI#2"
         0 0 4 13 * FRI      | would run on more days
+        0 0 9 */2 * MON     | write "0 9 */2 * MON"
         15 0 9 1-7 * MON    | would run on more days
         0 0 9 1 1 ? 2030    | it runs every year
         0 9 1 * ? *         | if the last is the year, as in AWS
@@ -154,13 +153,42 @@ final class ScheduleAdviceTest {
                 .allSatisfy(fault -> assertThat(fault).contains("write a list"));
     }
 
-    @Test
-    void expectScheduleThatCronReadsDifferentlyCausesAWarning() {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        0 3 1-7 * */7    | 12
+        0 3 */2 * MON    | 27
+        0 3 *,1 * MON    | 52
+        0 3 13 * *,5     | 12
+        0 3 1,15 * FRI   | 73
+        0 3 1-31/2 * MON | 211
+        """)
+    void bothDayFieldsMustMatchOnlyIfOneStartsWithAStar(String schedule, long slots) throws Exception {
+        assertThat(slotsIn2027(schedule)).isEqualTo(slots);
+        assertThat(warningsOf(schedule)).isEmpty();
         assertThat(new LoadedConfiguration(folder)
-                        .of("jobs: { feed: { command: [], scheduleZone: UTC, expectSchedule: '0 9 1-7 * */7' } }")
+                        .of("jobs: { feed: { command: [], scheduleZone: UTC, expectSchedule: '%s' } }"
+                                .formatted(schedule))
                         .warnings())
-                .singleElement()
-                .asString()
-                .contains("cron would require both");
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"* * 7 * *", "* * 1,15 * *", "*/1 * L * *", "* * * * 0", "* * * * MON#1"})
+    void everyMinuteOfSingleDaysCausesAWarning(String schedule) {
+        assertThat(warningsOf(schedule)).singleElement().asString().contains("1,440 times", "write 0 as the minute");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"* * 1-7 * *", "* * * * 6,0", "* * * 12 *", "* 9-17 7 * *", "0-59 * 7 * *", "0 * 7 * *"})
+    void everyMinuteOfSeveralDaysOrOfChosenHoursIsAccepted(String schedule) {
+        assertThat(warningsOf(schedule)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"every 1M", "3M", "Every 6 M"})
+    void unitThatCouldMeanMonthsIsNotCorrectedToMinutes(String schedule) {
+        assertThatThrownBy(() -> CronExpression.parse(schedule))
+                .hasMessageContaining("minutes or months")
+                .hasMessageNotContaining("\"@every");
     }
 }

@@ -73,7 +73,6 @@ class TypedInputTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            schedule: "0 3 1-7 * */7"                               | cron would require both
             schedule: "*/10 0-5 * * *", scheduleZone: Europe/Berlin | daylight saving
             command: [sh, -c, 'echo ${M:-dry}'], env: { M: live }   | write $${M}
             command: [sh, -c, 'echo ${INDEXER_FENCE:-0}']           | write $${INDEXER_FENCE}

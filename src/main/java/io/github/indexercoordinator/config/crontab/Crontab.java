@@ -49,6 +49,11 @@ public final class Crontab {
             return new Line(place, text, Optional.empty(), error, entry.map(any -> reason));
         }
 
+        boolean isVariableWithoutValue() {
+            Matcher variable = VARIABLE.matcher(text);
+            return !text.startsWith("#") && variable.matches() && "".equals(variable.group(5));
+        }
+
         Line withoutError() {
             return new Line(place, text, entry, Optional.empty(), ignored);
         }
@@ -59,6 +64,7 @@ public final class Crontab {
      *
      * @param user the user column; empty in a user's crontab
      * @param command as written, with its {@code %} signs
+     * @param mailsOnlyFailures whether cronie's option {@code -n} precedes the command
      * @param variables the variables that are set above the entry
      * @param description the comment above the entry, or the empty string
      * @param generated whether a comment says that a tool generated the entry
@@ -67,6 +73,7 @@ public final class Crontab {
             String times,
             String user,
             String command,
+            boolean mailsOnlyFailures,
             Map<String, String> variables,
             String description,
             boolean generated) {}
@@ -149,10 +156,12 @@ public final class Crontab {
         if (command.getBytes(UTF_8).length > MAX_COMMAND_BYTES) {
             throw new InvalidValueException("cron accepts a command of at most " + MAX_COMMAND_BYTES + " bytes");
         }
+        String withoutOption = command.replaceFirst("^-n[ \\t]+(?=\\S)", "");
         return new Entry(
                 String.join(" ", words.subList(0, times)),
                 hasUserColumn ? words.get(times) : "",
-                command,
+                withoutOption,
+                !withoutOption.equals(command),
                 Map.copyOf(variables),
                 comments.description(),
                 comments.isGenerated());

@@ -67,8 +67,8 @@ public final class CrontabFile {
         for (Crontab.Line line : lines) {
             boolean unknownUser =
                     line.entry().isPresent() && !exists(line.entry().get().user());
-            if (line.error().isPresent() || unknownUser) {
-                ofContent = Optional.of(line.place() + (unknownUser ? " names an unknown user" : " is invalid"));
+            if (unknownUser) {
+                ofContent = Optional.of(line.place() + " names an unknown user");
             }
             boolean cutOff = unfinished && result.size() == lines.size() - 1;
             result.add(
@@ -77,7 +77,9 @@ public final class CrontabFile {
                                     + (cutOff ? "no line break follows it" : "its user is unknown"))
                             : line);
         }
-        // Unlike cronie, Debian's cron ignores the whole file if one line is invalid.
+        // Unlike cronie, Debian's cron ignores the whole file for these faults. It may do so for an invalid line too,
+        // but
+        // it accepts many lines that are invalid here.
         return ofContent
                 .filter(reason -> !host.isCronie())
                 .map(reason -> lines.stream()

@@ -4,12 +4,15 @@ import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.config.PrintableYaml;
 import io.github.indexercoordinator.config.crontab.Translation.Kind;
+import io.github.indexercoordinator.config.host.HostZone;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -29,6 +32,11 @@ public final class CrontabImport {
         Background processes are killed 5 s after the command exits. If a program leaves work running, set waitForChildren.
         A job's output is stored, not mailed. For alerts, set notify.targets. For alerts about any output, add warnOnOutput.
         """;
+
+    /** A node rejects this value, so no job runs at the wrong time. */
+    private static final String UNKNOWN_ZONE = "UNKNOWN";
+
+    private static final String MAY_BE_IGNORED = "Check whether cron really runs this crontab.";
 
     private final List<Crontab.Line> lines;
     private final CronHost host;
@@ -80,9 +88,16 @@ public final class CrontabImport {
                                 countImported(line -> line.conditions().exist()),
                                 countImported(ServerDependence::mayMaintainServer),
                                 ignored));
+        lines.forEach(line -> doubtAbout(line).ifPresent(summary::add));
         summary.addAll(assumptions());
         summary.add("Nothing was changed. Read the comments in the output before you use it.");
         return summary;
+    }
+
+    private Optional<String> doubtAbout(Crontab.Line line) {
+        return line.isVariableWithoutValue() && !host.isCronie()
+                ? Optional.of(line.place() + ": Debian's cron needs quotes around an empty value. " + MAY_BE_IGNORED)
+                : Optional.empty();
     }
 
     private long countImported(Predicate<ServerDependence> sign) {
@@ -140,7 +155,7 @@ public final class CrontabImport {
             all.add("Assumed: the node runs as the user " + CronHost.NODE_USER + " with the home "
                     + host.homeOf(CronHost.NODE_USER) + ".");
         }
-        all.add("Assumed: cron uses this server's time zone, " + host.zone() + ".");
+        all.add(zoneAssumption());
         if (translations.values().stream()
                 .anyMatch(each -> each.entry.variables().containsKey("CRON_TZ"))) {
             all.add(
@@ -154,6 +169,18 @@ public final class CrontabImport {
         all.add("Assumed: the crontab is for cron. For supercronic, delete PATH from env, set directory,"
                 + " and copy CRON_TZ to scheduleZone.");
         return all;
+    }
+
+    private String zoneAssumption() {
+        ZoneId zone = host.zone().id();
+        return switch (host.zone().source()) {
+            case LOCALTIME_FILE -> "Assumed: cron uses this server's time zone, " + zone + ".";
+            case TZ_VARIABLE ->
+                "Assumed: cron uses the time zone in your variable TZ, " + zone + ", not /etc/localtime.";
+            case UNKNOWN ->
+                "This server's time zone is unknown, because /etc/localtime matches no known zone."
+                        + " In scheduleZone, replace " + UNKNOWN_ZONE + " with its name, such as Europe/Berlin.";
+        };
     }
 
     /** Writes the header and {@code defaults}, and returns the variables that all jobs share. */
@@ -185,7 +212,12 @@ public final class CrontabImport {
                     "It does not affect a command that is a list. In those, put -eo and pipefail between bash and -c.");
         }
         write("shell", "sh");
-        write("scheduleZone", host.zone().getId());
+        HostZone zone = host.zone();
+        write(
+                "scheduleZone",
+                zone.source() == HostZone.Source.UNKNOWN
+                        ? UNKNOWN_ZONE
+                        : zone.id().getId());
         write("env", shared);
         return shared;
     }
@@ -195,10 +227,9 @@ public final class CrontabImport {
         for (Crontab.Line line : lines) {
             comment("  ", line.text());
             line.error()
-                    .ifPresent(error -> comment(
-                            "  ",
-                            "INVALID at " + line.place() + ": " + error
-                                    + ". Check whether cron really runs this crontab."));
+                    .ifPresent(error ->
+                            comment("  ", "INVALID at " + line.place() + ": " + error + ". " + MAY_BE_IGNORED));
+            doubtAbout(line).ifPresent(doubt -> comment("  ", doubt));
             line.ignored().ifPresent(reason -> comment("  ", "NOT IMPORTED. " + reason + "."));
             Translation translation = translations.get(line);
             if (translation != null) {

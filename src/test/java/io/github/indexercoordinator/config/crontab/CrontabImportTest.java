@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.OnInterrupt;
+import io.github.indexercoordinator.config.host.HostZone;
 import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class CrontabImportTest {
     private static final CronHost DEBIAN = new CronHost(
             "www-data",
             Map.of("www-data", "/var/www"),
-            ZoneId.of("Europe/Berlin"),
+            new HostZone(ZoneId.of("Europe/Berlin"), HostZone.Source.LOCALTIME_FILE),
             /* isCronie= */ false,
             CronEnvironments.PLAIN);
 
@@ -130,12 +131,12 @@ final class CrontabImportTest {
         @daily curl http://h/?a=1&b=2                ¦ quotes around a URL
         @daily root backup                           ¦ --system
         @reboot flock /a warm⏎@daily flock /a work   ¦ shares its lock file
-        0 0 */2 * 1 /bin/work                        ¦ 0 0 */2 * 1 indexer-coordinator exec -q --slot work -- /bin/work
+        */5 2 * * * /bin/work                        ¦ */5 2 * * * indexer-coordinator exec -q --slot work -- /bin/work
         PATH=$PATH:/opt⏎@daily work 'a' > \\%F%input ¦ -- /bin/sh -c 'work '"'"'a'"'"' > \\%F'%input
         @daily flock -s /a work                      ¦ This use of flock
         @daily cd /a; flock .lock work               ¦ This use of flock
         @daily flock -n /a true && work              ¦ This use of flock
-        0 0 */2 * 1 work &>/dev/null & # detached    ¦ -c 'work >/dev/null 2>&1'
+        */5 2 * * * work &>/dev/null & # detached    ¦ -c 'work >/dev/null 2>&1'
         @daily work {indexer}                        ¦ would replace {indexer}
         60 * * * * work                              ¦ INVALID at tab:1: the minute "60"
         5/10 * * * * work                            ¦ INVALID

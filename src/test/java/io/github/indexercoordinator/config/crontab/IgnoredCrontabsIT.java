@@ -30,7 +30,7 @@ final class IgnoredCrontabsIT {
         done
         printf '@reboot root touch %s/ran/unfinished' $here > unfinished
         printf '# no line break' >> comment
-        echo '61 * * * * root true' >> invalid
+        echo '0 6 * * 1#2 root true' >> invalid
         echo '@daily no-such-user true' >> stranger
         echo 'Read this first.' > README.txt
         chmod g+w writable; chown 65534 foreign; chmod +x executable; cd $here
@@ -69,7 +69,7 @@ final class IgnoredCrontabsIT {
             assertThat(imported)
                     .containsExactlyInAnyOrderElementsOf(
                             ran.map(file -> file.getFileName().toString()).toList())
-                    .containsExactlyInAnyOrder("shop", "executable", "comment");
+                    .containsExactlyInAnyOrder("shop", "executable", "invalid", "comment");
         }
     }
 
@@ -79,24 +79,33 @@ final class IgnoredCrontabsIT {
                 .containsExactlyInAnyOrder("shop", "shop.dpkg-old", "shop.cron", "invalid", "stranger", "comment");
     }
 
-    private List<String> imported(String setup) throws Exception {
-        try (CoordinatorProcess importer = CoordinatorProcess.start(
+    @Test
+    void doctorChecksTheValidLinesOfAFileWithAnInvalidLine() throws Exception {
+        Files.writeString(
+                base.resolve("c.yaml"),
+                "redis: { topology: none }\njobs: { feed: { command: [/bin/echo, feed], directory: / } }");
+        String setup = "echo '@daily root cd / && /bin/echo feed' >> /etc/cron.d/invalid\n";
+
+        try (CoordinatorProcess doctor = withFiles(setup + "exec \"$@\"", "doctor", "-c", "c.yaml")) {
+            var unused = doctor.exitCode();
+            assertThat(doctor.out()).contains("/etc/cron.d/invalid:3 runs the command of feed without its lock");
+        }
+    }
+
+    private CoordinatorProcess withFiles(String script, String... arguments) throws Exception {
+        return CoordinatorProcess.start(
                 base,
-                builder -> builder.command()
-                        .addAll(
-                                0,
-                                List.of(
-                                        "unshare",
-                                        "--mount",
-                                        "sh",
-                                        "-ec",
-                                        FILES + setup + "exec \"$@\" /etc/cron.d/*",
-                                        "sh")),
-                "config",
-                "import")) {
+                builder ->
+                        builder.command().addAll(0, List.of("unshare", "--mount", "sh", "-ec", FILES + script, "sh")),
+                arguments);
+    }
+
+    private List<String> imported(String setup) throws Exception {
+        try (CoordinatorProcess importer = withFiles(setup + "exec \"$@\" /etc/cron.d/*", "config", "import")) {
             assertThat(importer.exitCode()).as(importer::err).isEqualTo(65);
             assertThat(importer.err()).contains("invalid:2").doesNotContain("README");
-            assertThat(importer.out()).contains("NOT IMPORTED. Cron ignores this file");
+            assertThat(importer.out())
+                    .contains("NOT IMPORTED. Cron ignores this file", "Check whether cron really runs");
             return RUNS.matcher(importer.out())
                     .results()
                     .map(found -> found.group(1))

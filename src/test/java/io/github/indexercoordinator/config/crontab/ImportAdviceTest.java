@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.WhenBusy;
+import io.github.indexercoordinator.config.host.HostZone;
 import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class ImportAdviceTest {
     private static final CronHost DEBIAN = new CronHost(
             "www-data",
             Map.of("www-data", "/var/www"),
-            ZoneId.of("UTC"),
+            new HostZone(ZoneId.of("UTC"), HostZone.Source.LOCALTIME_FILE),
             /* isCronie= */ false,
             CronEnvironments.PLAIN);
 
@@ -135,7 +136,7 @@ final class ImportAdviceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '¦', textBlock = """
         @daily cronic solo -port=2037 bin/index         ¦ LOCAL LOCK: solo
-        0 0 */2 * 1 /usr/bin/setlock /tmp/a bin/index   ¦ LOCAL LOCK: setlock
+        @daily /usr/bin/setlock /tmp/a bin/{indexer}    ¦ LOCAL LOCK: setlock
         OUT=/srv/cron.log⏎@daily bin/a >> $OUT 2>&1     ¦ LOG FILE
         CRONLOG=/srv/a.log⏎@daily bin/a >> $CRONLOG     ¦ LOG FILE
         """)

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config.crontab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
@@ -8,6 +9,7 @@ import io.github.indexercoordinator.testing.UnusedRedis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
@@ -190,7 +192,7 @@ final class ImportedEnvironmentTest {
         write("etc/pam.d/cronie", "session required pam_env.so");
         write("var/lib/dpkg/info/cronie.list", "/etc/pam.d/cronie");
 
-        assertThat(zoneOf("CRON_TZ=Asia/Tokyo\n" + LINE)).isEqualTo(ZoneId.systemDefault());
+        assertThat(zoneOf("CRON_TZ=Asia/Tokyo\n" + LINE)).isEqualTo(ZoneId.of("UTC"));
 
         write("usr/sbin/crond", "");
 
@@ -204,13 +206,83 @@ final class ImportedEnvironmentTest {
         America/St_Johns ¦ NST3:30NDT,M3.2.0,M11.1.0    ¦ true
         Asia/Kathmandu   ¦ <+0545>-5:45                 ¦ true
         Asia/Tokyo       ¦ <+10>-10                     ¦ false
+        Asia/Karachi     ¦ IST-5:30                     ¦ false
+        Europe/Athens    ¦ IST-2IDT,M3.4.4/26,M10.5.0   ¦ false
         Etc/GMT          ¦ GMT0BST,M3.5.0/1,M10.5.0     ¦ false
         """)
     void localtimeLinkIsUsedOnlyIfItsTargetContainsThatZone(String zone, String rule, boolean counts) throws Exception {
         write("usr/share/zoneinfo/" + zone, "TZif2⏎" + rule);
         Files.createSymbolicLink(root.resolve("etc/localtime"), Path.of("../usr/share/zoneinfo/" + zone));
 
-        assertThat(zoneOf(LINE)).isEqualTo(counts ? ZoneId.of(zone) : ZoneId.systemDefault());
+        if (counts) {
+            assertThat(zoneOf(LINE)).isEqualTo(ZoneId.of(zone));
+        } else {
+            assertThat(summary(LINE)).contains("time zone is unknown").doesNotContain(zone, "UTC");
+            assertThatThrownBy(() -> job(LINE)).hasMessageContainingAll("scheduleZone", "UNKNOWN");
+        }
+    }
+
+    @Test
+    void fileThatIsMountedOntoTheLinkIsRecognizedByItsContents() throws Exception {
+        write("usr/share/zoneinfo/Etc/UTC", "TZif2 Shanghai⏎CST-8");
+        write("usr/share/zoneinfo/Asia/Shanghai", "TZif2 Shanghai⏎CST-8");
+        write("usr/share/zoneinfo/Asia/Macau", "TZif2 Macau   ⏎CST-8");
+        Files.createSymbolicLink(root.resolve("usr/share/zoneinfo/Asia/Chongqing"), Path.of("Shanghai"));
+        Files.createSymbolicLink(root.resolve("etc/localtime"), Path.of("../usr/share/zoneinfo/Etc/UTC"));
+
+        assertThat(zoneOf(LINE)).isEqualTo(ZoneId.of("Asia/Shanghai"));
+    }
+
+    @Test
+    void copiedZoneFileIsRecognizedByItsContents() throws Exception {
+        write("usr/share/zoneinfo/Asia/Jerusalem", "TZif2⏎IST-2IDT,M3.4.4/26,M10.5.0");
+        Files.copy(root.resolve("usr/share/zoneinfo/Asia/Jerusalem"), root.resolve("etc/localtime"));
+
+        assertThat(zoneOf(LINE)).isEqualTo(ZoneId.of("Asia/Jerusalem"));
+    }
+
+    @Test
+    void zoneFromTheCallersVariableIsNotCalledTheServers() throws Exception {
+        importerVariables.put("TZ", "Asia/Tokyo");
+
+        assertThat(summary(LINE)).contains("TZ, Asia/Tokyo").doesNotContain("this server's time zone");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
+        MAILTO=    ¦ true
+        A =        ¦ true
+        MAILTO=""  ¦ false
+        A=b=       ¦ false
+        ´#A=´      ¦ false
+        """)
+    void emptyValueWithoutQuotesCastsDoubtOnlyUnderDebiansCron(String variable, boolean isDoubted) throws Exception {
+        String crontab = variable + "\n" + LINE;
+        String note = "Check whether cron really runs this crontab";
+
+        assertThat(String.join("\n", imported(crontab).yaml()).contains(note)).isEqualTo(isDoubted);
+        assertThat(summary(crontab).contains(note)).isEqualTo(isDoubted);
+        write("etc/pam.d/crond", "");
+        assertThat(summary(crontab)).doesNotContain(note);
+    }
+
+    @Test
+    void lineThatNeedsBothDayFieldsBecomesAJob() throws Exception {
+        assertThat(job("0 3 1-7 * */7 bin/report").schedules().get(0).next(Instant.parse("2027-01-04T00:00:00Z")))
+                .isEqualTo("2027-02-07T03:00:00Z");
+    }
+
+    @Test
+    void croniesMailOptionIsNoPartOfTheCommand() throws Exception {
+        assertThat(imported("0 3 * * * -n bin/report").yaml())
+                .anyMatch(line -> line.contains("NOT IMPORTED") && line.contains("only cronie"));
+
+        write("etc/pam.d/crond", "");
+
+        assertThat(job("0 3 * * * -n bin/report").command()).containsExactly("bin/report");
+        assertThat(imported("0 3 * * * root -n /bin/report", /* hasUserColumn= */ true)
+                        .yaml())
+                .anyMatch(line -> line.contains("root -n indexer-coordinator exec -q --slot report -- /bin/report"));
     }
 
     @ParameterizedTest
@@ -240,12 +312,12 @@ final class ImportedEnvironmentTest {
     }
 
     @Test
-    void jvmZoneAppliesIfNoLocaltimeLinkNamesAZone() throws Exception {
-        assertThat(zoneOf(LINE)).isEqualTo(ZoneId.systemDefault());
+    void utcAppliesWithoutALocaltimeFile() throws Exception {
+        assertThat(zoneOf(LINE)).isEqualTo(ZoneId.of("UTC"));
 
         Files.createSymbolicLink(root.resolve("etc/localtime"), Path.of("localtime"));
 
-        assertThat(zoneOf(LINE)).isEqualTo(ZoneId.systemDefault());
+        assertThat(zoneOf(LINE)).isEqualTo(ZoneId.of("UTC"));
     }
 
     private void write(String file, String content) throws IOException {

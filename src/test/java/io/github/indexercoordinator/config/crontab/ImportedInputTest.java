@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.host.HostZone;
 import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Imports crontab lines that have standard input after a {@code %}. */
 final class ImportedInputTest {
     private static final CronHost HOST = new CronHost(
-            "www-data", Map.of("www-data", "/var/www"), ZoneOffset.UTC, /* isCronie= */ false, CronEnvironments.PLAIN);
+            "www-data",
+            Map.of("www-data", "/var/www"),
+            new HostZone(ZoneOffset.UTC, HostZone.Source.LOCALTIME_FILE),
+            /* isCronie= */ false,
+            CronEnvironments.PLAIN);
 
     @TempDir
     Path folder;

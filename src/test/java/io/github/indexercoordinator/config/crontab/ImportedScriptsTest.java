@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.host.HostZone;
 import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -260,7 +261,7 @@ final class ImportedScriptsTest {
         CronHost host = new CronHost(
                 "www-data",
                 Map.of("www-data", home.toString()),
-                ZoneId.of("UTC"),
+                new HostZone(ZoneId.of("UTC"), HostZone.Source.LOCALTIME_FILE),
                 /* isCronie= */ false,
                 CronEnvironments.PLAIN);
         return String.join(

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.crontab.CronEnvironments;
 import io.github.indexercoordinator.config.crontab.CronHost;
+import io.github.indexercoordinator.config.host.HostZone;
 import io.github.indexercoordinator.testing.UnusedRedis;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -234,7 +235,7 @@ final class CrontabChecksTest {
                 new CronHost(
                         "shop",
                         Map.of("shop", "/srv"),
-                        ZoneId.of("UTC"),
+                        new HostZone(ZoneId.of("UTC"), HostZone.Source.LOCALTIME_FILE),
                         /* isCronie= */ false,
                         CronEnvironments.PLAIN));
         checks.checkUsers(spool);
