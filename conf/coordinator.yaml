@@ -211,8 +211,8 @@ defaults:
   env: {}
   # Files with NAME=value lines, relative to the directory. They are read before each run.
   #envFile: []
-  # Files that the application reads itself, such as .env. Their secrets are masked, and nothing is exported.
-  #maskFile: []
+  # Files that the application reads itself, in the directory. Their secrets are masked, and nothing is exported.
+  #maskFile: [.env, .env.local]
   # With true, a run that succeeds but prints something opens the warning unexpected-output.
   #warnOnOutput: false
   # Notify after this many consecutive failures. auto: the value of notify.failures.

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.command.CommandWarnings;
 import io.github.indexercoordinator.config.command.ShellLine;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +24,7 @@ record CronHabitWarnings(Values values, IndexerSettings job) {
     void check() {
         checkPath(Schema.DIRECTORY_OF_INDEXER, job.directory());
         job.policy().envFiles().forEach(file -> checkPath(Schema.ENV_FILE, file));
-        job.policy().maskFiles().forEach(file -> checkPath(Schema.MASK_FILE, file));
+        job.policy().maskFiles().orElse(List.of()).forEach(file -> checkPath(Schema.MASK_FILE, file));
         if (REFERS_TO_VARIABLE.matcher(job.policy().ping().value()).find()) {
             warn(values.origin(job.id(), Schema.PING), "no shell expands $NAME here; write ${NAME}", "");
         }

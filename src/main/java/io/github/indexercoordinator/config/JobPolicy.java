@@ -24,7 +24,8 @@ import java.util.Optional;
  * @param envFiles the files with further variables, relative to the job's directory
  * @param earlyTakeover whether a restarted node may free the locks of a run that died with its previous process;
  *     true states that the job's work ends with its local processes and its statements on {@code mysql.uri}
- * @param maskFiles the files whose secrets are masked in the job's output, relative to its directory
+ * @param maskFiles the files whose secrets are masked in the job's output, relative to its directory; empty if
+ *     {@code maskFile} is not set
  * @param warnOnOutput whether the output of a successful command opens a problem
  * @param failures the number of consecutive failures after which the job is reported; empty for that of {@code notify}
  */
@@ -44,7 +45,7 @@ public record JobPolicy(
         String description,
         List<String> envFiles,
         boolean earlyTakeover,
-        List<String> maskFiles,
+        Optional<List<String>> maskFiles,
         boolean warnOnOutput,
         Optional<Integer> failures) {
     /** The policy of a job that sets none of these keys. */
@@ -64,7 +65,7 @@ public record JobPolicy(
             "",
             List.of(),
             /* earlyTakeover= */ false,
-            List.of(),
+            Optional.empty(),
             /* warnOnOutput= */ false,
             Optional.empty());
 }

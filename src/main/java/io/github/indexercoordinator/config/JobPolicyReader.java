@@ -39,7 +39,8 @@ record JobPolicyReader(Values values, InterruptDefault interrupts) {
                         .strip(),
                 values.of(id, Schema.ENV_FILE),
                 values.of(id, Schema.EARLY_TAKEOVER, inheritedEarlyTakeover),
-                values.of(id, Schema.MASK_FILE),
+                Optional.of(values.of(id, Schema.MASK_FILE))
+                        .filter(files -> values.has(values.origin(id, Schema.MASK_FILE))),
                 values.of(id, Schema.WARN_ON_OUTPUT),
                 values.of(id, Schema.FAILURES));
     }

@@ -1,9 +1,12 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.FileContent;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,6 +26,14 @@ import java.util.stream.Stream;
  * escapes and references, so each value is masked in all of the interpretations known here.
  */
 public final class MaskFile {
+    /** Has no secrets and no warnings. */
+    public static final MaskFile NONE = new MaskFile();
+
+    static final List<String> DEFAULT_NAMES = List.of(".env", ".env.local");
+
+    /** Short, because a job may work without the default files, even if their file system hangs. */
+    private static final Duration DEFAULT_FILES_LIMIT = Duration.ofSeconds(2);
+
     private static final Pattern IGNORED = Pattern.compile(
             "[\\h\\x{FEFF}]*+(?:(?:[#;]|//).*+|\\[[^\\n]*]|set [-+]a|(?:export\\h++)?[\\w.-]++|export(?:\\h++\\w++)++)?\\h*+\\n",
             Pattern.UNIX_LINES);
@@ -38,24 +51,76 @@ public final class MaskFile {
     /** Limits the expansion of references, which can double a value's length with each line. */
     private static final int MAX_EXPANDED_LENGTH = 8_192;
 
+    /** Limits what all values grow by, because every line of a file can refer to a long value. */
+    private static final int MAX_TOTAL_GROWTH = 1 << 18;
+
     private static final int MAX_PLACES = 5;
 
     private final Set<String> secrets = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, String> earlier = new HashMap<>();
     private boolean denied;
+    private int growth;
 
     private MaskFile() {}
 
     /** Reads all of a job's mask files. Never fails, and blocks for a limited time. */
     public static MaskFile read(IndexerSettings job) {
+        return job.policy().maskFiles().map(names -> ofNamed(job, names)).orElseGet(() -> ofDefaults(job));
+    }
+
+    /** Like {@link #read}, on another thread, for a run that is about to start in the job's directory. */
+    public static CompletableFuture<MaskFile> readForRun(IndexerSettings job) {
+        if (job.policy().maskFiles().filter(List::isEmpty).isPresent()) {
+            return CompletableFuture.completedFuture(NONE);
+        }
+        return FileAccess.inBackground(
+                () -> job.policy().maskFiles().isEmpty() && isHung(job.directory()) ? NONE : read(job));
+    }
+
+    /**
+     * The start of a command makes the same access, and fails at once after this one has timed out. A hung directory
+     * thus costs no more time and threads than it does without mask files.
+     */
+    private static boolean isHung(String directory) {
+        try {
+            Path path = Path.of(directory);
+            var unused = FileAccess.to(path).call(() -> Files.isDirectory(path));
+            return false;
+        } catch (FileAccess.NoResponseException | InvalidPathException reportedByTheStart) {
+            return true;
+        }
+    }
+
+    /** The user has not asked for these files, so nothing about them causes a warning. */
+    private static MaskFile ofDefaults(IndexerSettings job) {
+        Map<Path, byte[]> contents = new ConcurrentSkipListMap<>();
+        try {
+            Path directory = Path.of(job.directory());
+            var unused = FileAccess.to("the default mask files in " + directory)
+                    .within(DEFAULT_FILES_LIMIT)
+                    .call(() -> {
+                        DEFAULT_NAMES.stream()
+                                .map(directory::resolve)
+                                .forEach(file ->
+                                        FileContent.ifRegular(file).ifPresent(bytes -> contents.put(file, bytes)));
+                        return contents;
+                    });
+        } catch (FileAccess.NoResponseException | InvalidPathException unreadable) {
+            // A file that was read before the timeout still counts.
+        }
         MaskFile all = new MaskFile();
-        for (String name : job.policy().maskFiles()) {
+        contents.forEach(all::add);
+        all.warnings.clear();
+        return all;
+    }
+
+    private static MaskFile ofNamed(IndexerSettings job, List<String> names) {
+        MaskFile all = new MaskFile();
+        for (String name : names) {
             try {
                 Path file = Path.of(job.directory()).resolve(name);
-                // A job's output gets the same replacement characters for invalid bytes, so a secret that is not UTF-8
-                // is still found.
-                all.add(file, FileContent.decodeLeniently(FileContent.read(file)));
+                all.add(file, FileContent.read(file));
             } catch (IOException | InvalidPathException unreadable) {
                 all.denied |= unreadable instanceof FileContent.Unreadable file && file.isDenied();
                 all.warnings.add(unreadable.getMessage() + ", so its secrets are not masked");
@@ -84,8 +149,10 @@ public final class MaskFile {
                 + (lines.size() > MAX_PLACES ? " and " + (lines.size() - MAX_PLACES) + " more lines" : "");
     }
 
-    private void add(Path file, String content) {
-        String text = content.replaceAll("\\r\\n?", "\n") + "\n";
+    private void add(Path file, byte[] content) {
+        // A job's output gets the same replacement characters for invalid bytes, so a secret that is not UTF-8 is still
+        // found.
+        String text = FileContent.decodeLeniently(content).replaceAll("\\r\\n?", "\n") + "\n";
         List<Integer> skipped = new ArrayList<>();
         int line = 1;
         for (int at = 0; at < text.length(); ) {
@@ -123,11 +190,13 @@ public final class MaskFile {
                     .map(found::group)
                     .orElseThrow();
             List<String> readings = quoted.isPresent() ? ofQuoted(written) : ofUnquoted(written);
-            String expanded = expand(readings.get(0));
+            String value = readings.get(0);
+            String expanded = growth < MAX_TOTAL_GROWTH ? expand(value) : value;
+            growth += Math.max(0, expanded.length() - value.length());
             earlier.put(name, expanded);
             Stream.concat(readings.stream(), Stream.of(expanded))
                     .distinct()
-                    .forEach(value -> secrets.addAll(SecretRules.inVariable(name.replace('.', '_'), value)));
+                    .forEach(reading -> secrets.addAll(SecretRules.inVariable(name.replace('.', '_'), reading)));
         });
         return match;
     }

@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.config;
 
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -24,20 +23,6 @@ import java.util.stream.Stream;
 public final class Redactor {
     static final String MASK = "***";
 
-    /** The minimum length of a masked secret. Masking shorter values would garble ordinary words. */
-    private static final int MIN_LENGTH = 4;
-    /**
-     * The maximum length of a secret that is also matched in percent-encoded form. Longer patterns could overflow the
-     * stack of the regex engine.
-     */
-    private static final int MAX_ENCODED_LENGTH = 256;
-
-    private static final Pattern ELLIPSIS = Pattern.compile("\\.{3,}+|…");
-    private static final int MAX_CUT_LENGTH = 128;
-
-    /** The length of one percent-encoded character: up to three bytes, each as {@code %XX}. */
-    private static final int MAX_ESCAPE_LENGTH = 9;
-
     /**
      * Matches the end of a text that may be cut off inside a URL's login. Such a password cannot be recognized until
      * its closing {@code @} arrives. The lookbehind is slow, so it is tried only at a final colon.
@@ -55,43 +40,49 @@ public final class Redactor {
             Pattern.compile("(?i)(?:pass(?:word)?|secret|token|key)[\\h:]|:(?!\\d{1,5}\\b)|=| -");
     private static final Pattern REJECTED_VALUE = Pattern.compile("(?s), not [\"\\[].*");
 
-    private final Set<String> secrets = ConcurrentHashMap.newKeySet();
-    private final Map<String, Pattern> encodings = new ConcurrentHashMap<>();
-    /**
-     * Credentials that became known without a reload, such as a new password in {@code env.php}. The set is shared with
-     * this redactor's copies, so that a run in progress masks them too.
-     */
-    private volatile Set<String> laterCredentials = ConcurrentHashMap.newKeySet();
+    /** The redactor that this one extends. A run in progress thus also masks the secrets that are added there later. */
+    private final Optional<Redactor> base;
 
+    private final Set<String> indexedCredentials = ConcurrentHashMap.newKeySet();
+
+    private volatile SecretIndex secrets = SecretIndex.EMPTY;
     private volatile List<Secret> credentials = List.of();
     private volatile List<Substitution.Reference> references = List.of();
 
     /** @param environment the variables that jobs inherit */
     public Redactor(Configuration configuration, Map<String, String> environment) {
-        environment.forEach((name, value) -> SecretRules.inVariable(name, value).forEach(this::remember));
+        this();
+        remember(inVariables(environment));
         add(configuration);
     }
 
     /** Creates a redactor with no known secrets. */
-    public Redactor() {}
+    public Redactor() {
+        base = Optional.empty();
+    }
+
+    private Redactor(Redactor base) {
+        this.base = Optional.of(base);
+    }
 
     /**
      * Returns a copy that also masks the secrets in these variables. Using a copy lets one run's secrets be discarded
      * when the run ends.
      */
     public Redactor with(Map<String, String> variables) {
-        return withSecrets(variables.entrySet().stream()
+        return withSecrets(inVariables(variables));
+    }
+
+    private static List<String> inVariables(Map<String, String> variables) {
+        return variables.entrySet().stream()
                 .flatMap(variable -> SecretRules.inVariable(variable.getKey(), variable.getValue()).stream())
-                .toList());
+                .toList();
     }
 
     /** A copy that also masks these secrets. */
     public Redactor withSecrets(Collection<String> more) {
-        Redactor copy = new Redactor();
-        copy.secrets.addAll(secrets);
-        copy.credentials = credentials;
-        copy.laterCredentials = laterCredentials;
-        more.forEach(copy::remember);
+        Redactor copy = new Redactor(this);
+        copy.remember(more);
         return copy;
     }
 
@@ -100,31 +91,35 @@ public final class Redactor {
      * still print them.
      */
     public void add(Configuration configuration) {
-        ConfiguredSecrets.of(configuration).forEach(this::remember);
+        remember(ConfiguredSecrets.of(configuration));
         credentials = ConfiguredSecrets.credentials(configuration);
         references = configuration.settings().references();
     }
 
     /** Adds a credential that became known without a reload. */
     void addCredential(Secret credential) {
-        laterCredentials.add(credential.value());
+        String value = credential.value();
+        if (!indexedCredentials.contains(value)) {
+            remember(List.of(value));
+            indexedCredentials.add(value);
+        }
     }
 
     /** Adds the secrets in the arguments of a command that is not configured. */
     public void addCommand(List<String> arguments) {
-        SecretRules.inCommand(arguments).forEach(this::remember);
+        remember(SecretRules.inCommand(arguments));
     }
 
-    /**
-     * Adds a secret and its encoded forms. Output arrives line by line, so each line of a secret counts as a secret.
-     */
-    private void remember(String secret) {
-        Stream.of(secret, percentDecoded(secret), secret.replace("\\n", "\n"))
+    /** Adds secrets and their encoded forms. Output arrives line by line, so each line of a secret counts as a secret. */
+    private synchronized void remember(Collection<String> more) {
+        secrets = secrets.with(more.stream()
+                .flatMap(secret -> Stream.of(secret, percentDecoded(secret), secret.replace("\\n", "\n"))
+                        .distinct())
                 .flatMap(String::lines)
                 .map(String::strip)
-                .filter(line -> line.length() >= MIN_LENGTH && !SecretRules.isOrdinaryWord(line))
-                .flatMap(Redactor::withJsonForms)
-                .forEach(secrets::add);
+                .filter(line -> line.length() >= SecretIndex.MIN_LENGTH && !SecretRules.isOrdinaryWord(line))
+                .flatMap(line -> withJsonForms(line).distinct())
+                .toList());
     }
 
     /**
@@ -160,10 +155,10 @@ public final class Redactor {
                 : unfinished.length();
         // One or two final dots may become the ellipsis after a secret that is cut short.
         String beforeDots = unfinished.replaceFirst("(?<!\\.)\\.{1,2}\\z", "");
-        for (String secret : secrets) {
-            length = Math.min(length, startOfUnfinished(secret, unfinished));
-            int cut = beforeDots.equals(unfinished) ? length : startOfUnfinished(secret, beforeDots);
-            length = cut + MIN_LENGTH <= beforeDots.length() ? Math.min(length, cut) : length;
+        length = Math.min(length, startOfUnfinished(unfinished));
+        int cut = beforeDots.equals(unfinished) ? length : startOfUnfinished(beforeDots);
+        if (cut + SecretIndex.MIN_LENGTH <= beforeDots.length()) {
+            length = Math.min(length, cut);
         }
         while (length > 0 && hidden.get(length - 1) && hidden.get(length)) {
             length--;
@@ -171,28 +166,9 @@ public final class Redactor {
         return length;
     }
 
-    /**
-     * If the text ends with the beginning of this secret, returns the index where that starts. Otherwise returns the
-     * text's length.
-     */
-    private int startOfUnfinished(String secret, String text) {
-        boolean mayBeEncoded = secret.length() <= MAX_ENCODED_LENGTH && (text.contains("%") || text.contains("+"));
-        Optional<Matcher> encoded = mayBeEncoded
-                ? Optional.of(encodings
-                        .computeIfAbsent(secret, Redactor::percentEncoded)
-                        .matcher(text))
-                : Optional.empty();
-        int longest = secret.length() * (mayBeEncoded ? MAX_ESCAPE_LENGTH : 1);
-        for (int start = Math.max(0, text.length() - longest); start < text.length(); start++) {
-            int rest = text.length() - start;
-            if ((rest < secret.length() && text.regionMatches(start, secret, 0, rest))
-                    || (encoded.isPresent()
-                            && !encoded.get().region(start, text.length()).lookingAt()
-                            && encoded.get().hitEnd())) {
-                return start;
-            }
-        }
-        return text.length();
+    private int startOfUnfinished(String text) {
+        int inherited = base.map(other -> other.startOfUnfinished(text)).orElse(text.length());
+        return Math.min(inherited, secrets.startOfUnfinished(text));
     }
 
     /**
@@ -200,53 +176,16 @@ public final class Redactor {
      * overlap.
      */
     private BitSet findSecrets(String text) {
-        for (Secret credential : credentials) {
-            if (credential.present() && !secrets.contains(credential.value())) {
-                remember(credential.value());
-            }
-        }
-        for (String credential : laterCredentials) {
-            if (!secrets.contains(credential)) {
-                remember(credential);
-            }
-        }
         BitSet hidden = new BitSet();
-        boolean hasPercent = text.contains("%");
-        boolean hasPlus = text.contains("+");
-        for (String secret : secrets) {
-            for (int at = text.indexOf(secret); at >= 0; at = text.indexOf(secret, at + 1)) {
-                hidden.set(at, at + secret.length());
-            }
-            boolean mayBeEncoded = hasPercent || (hasPlus && secret.contains(" "));
-            if (mayBeEncoded && secret.length() <= MAX_ENCODED_LENGTH) {
-                encodings
-                        .computeIfAbsent(secret, Redactor::percentEncoded)
-                        .matcher(text)
-                        .results()
-                        .forEach(match -> hidden.set(match.start(), match.end()));
-            }
-        }
+        markKnownSecrets(text, hidden);
         SecretRules.urlLogins(text).forEach(span -> hidden.set(span.start(), span.end()));
-        if (text.contains("...") || text.contains("…")) {
-            ELLIPSIS.matcher(text).results().forEach(dots -> hideCutSecrets(text, dots.start(), hidden));
-        }
         return hidden;
     }
 
-    /**
-     * Marks the truncated secrets that end at this index, where an ellipsis starts. A stack trace shows the start of a
-     * long argument, such as PHP's {@code 'fifteen-letters...'}.
-     */
-    private void hideCutSecrets(String text, int end, BitSet hidden) {
-        for (int start = Math.max(0, end - MAX_CUT_LENGTH); start <= end - MIN_LENGTH; start++) {
-            if (start == 0 || !Character.isLetterOrDigit(text.charAt(start - 1))) {
-                for (String secret : secrets) {
-                    if (text.regionMatches(start, secret, 0, end - start)) {
-                        hidden.set(start, end);
-                    }
-                }
-            }
-        }
+    private void markKnownSecrets(String text, BitSet hidden) {
+        credentials.forEach(this::addCredential);
+        secrets.mark(text, hidden);
+        base.ifPresent(other -> other.markKnownSecrets(text, hidden));
     }
 
     /**
@@ -296,7 +235,7 @@ public final class Redactor {
             String value = reference.value().value();
             int start = argument.indexOf(value);
             if (start >= 0
-                    && value.length() >= MIN_LENGTH
+                    && value.length() >= SecretIndex.MIN_LENGTH
                     && !PUBLIC_VARIABLE.matcher(reference.name()).matches()) {
                 int end = start + value.length();
                 return restoreReferences(argument.substring(0, start), hidden.get(0, start)) + "${" + reference.name()
@@ -355,17 +294,5 @@ public final class Redactor {
         } catch (IllegalArgumentException notEncoded) {
             return secret;
         }
-    }
-
-    /** Matches a secret with any of its punctuation percent-encoded, as in an address. A space may be a plus sign. */
-    private static Pattern percentEncoded(String secret) {
-        HexFormat escapes = HexFormat.of().withPrefix("%");
-        return Pattern.compile(secret.codePoints()
-                .mapToObj(Character::toString)
-                .map(character -> character.matches("[A-Za-z0-9]")
-                        ? character
-                        : "(?:(?i:" + escapes.formatHex(character.getBytes(StandardCharsets.UTF_8)) + ")|"
-                                + (character.equals(" ") ? "[ +]" : Pattern.quote(character)) + ")")
-                .collect(Collectors.joining()));
     }
 }

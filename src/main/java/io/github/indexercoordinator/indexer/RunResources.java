@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.indexer;
 
+import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.EventJson;
@@ -13,6 +15,7 @@ import io.github.indexercoordinator.time.BootClock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,6 +36,7 @@ import java.util.random.RandomGenerator;
  * @param outputTail how many bytes of output go into the event of a run that did not succeed
  * @param outputs stores the output of every run
  * @param redactor hides secrets in output
+ * @param maskFiles reads the further secrets of a run, without blocking
  * @param database where commands may leave statements running; empty if none is known
  * @param plans chooses the commands of a run
  * @param hostIsClosing whether the JVM or its {@code Vertx} is shutting down, even if the node has not been stopped
@@ -54,6 +58,7 @@ public record RunResources(
         int outputTail,
         RunOutputs outputs,
         Redactor redactor,
+        Function<IndexerSettings, CompletableFuture<MaskFile>> maskFiles,
         Optional<DatabaseSessions> database,
         RunPlans plans,
         RunTracker tracker,

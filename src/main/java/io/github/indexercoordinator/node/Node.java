@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
@@ -227,6 +228,7 @@ final class Node implements StoreHealth.Listener {
                 configuration.events().outputTail(),
                 history.outputs(),
                 live.redactor(),
+                MaskFile::readForRun,
                 stores.sessions(),
                 magento.plans(),
                 takeover.map(EarlyTakeover::tracker).orElse(RunTracker.NONE),

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MaskFileTest {
     @TempDir
@@ -82,6 +83,61 @@ final class MaskFileTest {
                 .contains("hunter2");
     }
 
+    @Test
+    void manyReferencesToALongValueCannotExhaustMemory() throws Exception {
+        String references = IntStream.range(0, 5_000)
+                .mapToObj(line -> "KEY" + line + "=$LONG." + line + "\n")
+                .collect(Collectors.joining());
+
+        MaskFile file = read(("LONG=" + "x".repeat(1_000) + "\n" + references).getBytes(ISO_8859_1));
+
+        assertThat(file.secrets().stream().mapToInt(String::length).sum()).isLessThan(1 << 20);
+    }
+
+    @Test
+    void dotenvFilesAreMaskedByDefaultWithoutAWarning() throws Exception {
+        Files.writeString(folder.resolve(".env"), "APP_ENV=production\nUSE_AUTH=true\nA=hunter2\nnot a variable");
+        Files.writeString(folder.resolve(".env.local"), "DB_PASSWORD=${A}");
+
+        MaskFile file = MaskFile.readForRun(job("")).join();
+
+        assertThat(masked(file, "hunter2 production true")).isEqualTo("*** production true");
+        assertThat(file.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "true",
+                "mkdir .env",
+                "mkfifo .env",
+                "ln -s .env .env",
+                "ln -s /dev/zero .env",
+                "truncate -s 2M .env"
+            })
+    void unusableDefaultFileIsSkippedWithoutAWarning(String setup) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-c", setup)
+                        .directory(folder.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+        Files.writeString(folder.resolve(".env.local"), "API_TOKEN=hunter2");
+
+        MaskFile file = MaskFile.read(job(""));
+
+        assertThat(file.secrets()).containsExactly("hunter2");
+        assertThat(file.warnings()).isEmpty();
+    }
+
+    @Test
+    void maskFileReplacesTheDefaultFiles() throws Exception {
+        Files.writeString(folder.resolve(".env"), "API_TOKEN=hunter2");
+
+        assertThat(read("[]").secrets()).isEmpty();
+        assertThat(read("other.env").secrets()).isEmpty();
+        assertThat(read("[.env, .env.local]").warnings()).hasSize(1);
+    }
+
     private static String masked(MaskFile file, String output) {
         return new Redactor().withSecrets(file.secrets()).redact(output);
     }
@@ -92,7 +148,11 @@ final class MaskFileTest {
     }
 
     private MaskFile read(String files) throws Exception {
-        return MaskFile.read(new LoadedConfiguration(folder)
-                .indexer("a", "jobs: { a: { directory: '" + folder + "', maskFile: " + files + " } }"));
+        return MaskFile.read(job("maskFile: " + files));
+    }
+
+    private IndexerSettings job(String settings) {
+        return new LoadedConfiguration(folder)
+                .indexer("a", "jobs: { a: { directory: '" + folder + "', " + settings + " } }");
     }
 }

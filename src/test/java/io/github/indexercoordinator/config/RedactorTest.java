@@ -1,13 +1,16 @@
 package io.github.indexercoordinator.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.testing.UnusedRedis;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,6 +172,34 @@ class RedactorTest {
         redactor.add(load("indexers: { a: { env: { TOKEN: hunter3 } } }"));
 
         assertThat(redactor.redact("hunter2 hunter3")).isEqualTo("*** ***");
+    }
+
+    @Test
+    void secretsWithACommonBeginningAreAllFoundInEachForm() {
+        List<String> secrets = IntStream.range(0, 1_000)
+                .mapToObj(number -> "tok /é😀%" + number + "+")
+                .toList();
+        Redactor redactor = new Redactor().withSecrets(secrets);
+
+        assertThat(secrets).allSatisfy(secret -> {
+            String line =
+                    secret + ", " + URLEncoder.encode(secret, UTF_8) + ", '" + secret.substring(0, 5) + "...' (45%)";
+            assertThat(redactor.redact(line)).isEqualTo("***, ***, '***...' (45%)");
+        });
+        assertThat(redactor.redact("tok /é😀%1000+ %zz %C3 %FF %")).isEqualTo("tok /é😀%1000+ %zz %C3 %FF %");
+        assertThat(redactor.maskableLength("done: 45%")).isEqualTo("done: 45%".length());
+        assertThat(redactor.maskableLength("is tok+%2F%C3%")).isEqualTo("is ".length());
+    }
+
+    @Test
+    void runInProgressMasksTheSecretsOfALaterReload() throws Exception {
+        Redactor node = mask("node: a");
+        Redactor run = node.withSecrets(List.of("hunter2"));
+
+        node.add(load("indexers: { a: { env: { TOKEN: hunter3 } } }"));
+
+        assertThat(run.redact("hunter2 hunter3")).isEqualTo("*** ***");
+        assertThat(node.redact("hunter2 hunter3")).isEqualTo("hunter2 ***");
     }
 
     private Redactor mask(String yaml) throws Exception {

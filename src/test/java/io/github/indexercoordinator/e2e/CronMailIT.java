@@ -69,10 +69,23 @@ final class CronMailIT extends InstalledFleetSite {
     }
 
     @Test
+    void dotenvOfTheDirectoryIsMaskedByDefault() throws Exception {
+        Files.writeString(fleet.file(".env"), "DB_PASSWORD=hunter2\n");
+        fleet.define("feed", "command: [sh, -c, 'cat .env && false']");
+        fleet.start(Setup.REDIS, 1);
+
+        fleet.command("trigger --wait feed").awaitExit(1);
+
+        fleet.awaitNotifications(1, "opened failing feed");
+        assertThat(fleet.payloads().toString()).contains("DB_PASSWORD=***").doesNotContain("hunter2");
+        assertThat(fleet.node(1).printed()).doesNotContain("hunter2", "maskFile");
+    }
+
+    @Test
     void maskFileAppliesToTheCapturedOutputOfAPrefixedLine() throws Exception {
         Files.writeString(fleet.file(".env"), "DB_PASSWORD=hunter2\n");
         Files.writeString(fleet.file("fail.sh"), "echo cannot use hunter2; exit 3\n");
-        fleet.define("feed", "command: [], maskFile: .env");
+        fleet.define("feed", "command: []");
         fleet.start(Setup.REDIS, 1);
 
         fleet.command("exec --slot --capture feed -- sh fail.sh").awaitExit(3);

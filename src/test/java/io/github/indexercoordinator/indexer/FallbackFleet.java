@@ -3,6 +3,7 @@ package io.github.indexercoordinator.indexer;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
+import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.CoordinatorEvent;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Nodes with the real job logic on Redis and optional MySQL, in virtual time. Each node has its own store connections,
@@ -229,6 +231,7 @@ final class FallbackFleet {
                     0,
                     new RunOutputs(time),
                     new Redactor(),
+                    anyJob -> CompletableFuture.completedFuture(MaskFile.NONE),
                     Optional.empty(),
                     RunPlans.ONE_COMMAND,
                     RunTracker.NONE,

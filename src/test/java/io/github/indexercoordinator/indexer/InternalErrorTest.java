@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -420,6 +422,7 @@ final class InternalErrorTest {
                 new RunOutputs(
                         outputClock, faulty(RunOutputs.Archive.class, RunOutputs.Archive.NONE), configuration.output()),
                 new Redactor(),
+                anyJob -> CompletableFuture.completedFuture(MaskFile.NONE),
                 Optional.empty(),
                 faulty(RunPlans.class, this::plan),
                 RunTracker.NONE,

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.JobPolicy;
+import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.event.EventJson;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a {@link JobWorker} handles false or late events, stops, restarts and reconnects. */
@@ -75,6 +77,7 @@ final class JobWorkerTest {
                 0,
                 new RunOutputs(time),
                 new Redactor(),
+                anyJob -> CompletableFuture.completedFuture(MaskFile.NONE),
                 Optional.empty(),
                 RunPlans.ONE_COMMAND,
                 RunTracker.NONE,

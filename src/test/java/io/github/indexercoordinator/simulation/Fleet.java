@@ -173,7 +173,7 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
                 "",
                 List.of(),
                 /* earlyTakeover= */ false,
-                List.of(),
+                Optional.empty(),
                 /* warnOnOutput= */ false,
                 Optional.empty());
     }

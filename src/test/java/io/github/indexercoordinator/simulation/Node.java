@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.simulation.World.MS;
 import static java.util.Objects.requireNonNull;
 
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.WhenBusy;
@@ -51,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -352,6 +354,7 @@ final class Node {
                 0,
                 new RunOutputs(clock()),
                 new Redactor(),
+                anyJob -> CompletableFuture.completedFuture(MaskFile.NONE),
                 database(),
                 RunPlans.ONE_COMMAND,
                 RunTracker.NONE,

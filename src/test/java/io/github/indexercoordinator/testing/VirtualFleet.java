@@ -8,6 +8,7 @@ import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.InstallationException;
 import io.github.indexercoordinator.config.Installations;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.CoordinatorEvent;
@@ -53,6 +54,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -355,6 +357,7 @@ public final class VirtualFleet {
                     configuration.maxRuns(),
                     new RunOutputs(time),
                     new Redactor(),
+                    anyJob -> CompletableFuture.completedFuture(MaskFile.NONE),
                     database,
                     plans.apply(configuration),
                     RunTracker.NONE,

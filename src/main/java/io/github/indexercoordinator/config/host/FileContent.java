@@ -9,6 +9,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
@@ -73,6 +74,18 @@ public final class FileContent {
             return FileAccess.to(file).call(() -> readNow(file));
         } catch (FileAccess.NoResponseException hung) {
             throw new Unreadable(hung);
+        }
+    }
+
+    /**
+     * Reads a regular file of at most 1 MiB. Empty for anything else, such as a pipe, or if it is unreadable. The caller
+     * must limit the time.
+     */
+    public static Optional<byte[]> ifRegular(Path file) {
+        try {
+            return Files.isRegularFile(file) ? Optional.of(readNow(file)) : Optional.empty();
+        } catch (Unreadable unreadable) {
+            return Optional.empty();
         }
     }
 

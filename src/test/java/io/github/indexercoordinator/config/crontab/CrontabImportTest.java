@@ -115,7 +115,7 @@ final class CrontabImportTest {
                 .returns(Optional.of(Duration.ofHours(12)), job -> job.policy().hungAfter())
                 .returns(Duration.ZERO, IndexerSettings::timeout)
                 .returns(OnInterrupt.FAIL, job -> job.policy().onInterrupt())
-                .returns(DEBIAN.zone(), job -> job.schedules().get(0).zone());
+                .returns(DEBIAN.zone().id(), job -> job.schedules().get(0).zone());
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
+import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.event.CoordinatorEvent;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** One node process. It connects the production classes as the real node's verticles do. */
 final class Node {
@@ -118,6 +120,7 @@ final class Node {
                 0,
                 new RunOutputs(host.clock()),
                 new Redactor(),
+                anyJob -> CompletableFuture.completedFuture(MaskFile.NONE),
                 Optional.empty(),
                 RunPlans.ONE_COMMAND,
                 RunTracker.NONE,
