@@ -52,7 +52,7 @@ final class ConfigCommand extends Subcommand {
                 "Exits with 78 if a node would reject it. Warnings do not change the exit code."
             })
     void check() throws ConfigurationException {
-        Configuration configuration = load(Purpose.NODE);
+        Configuration configuration = load(Purpose.CHECK);
         PermissionChecks.writable(configuration).forEach(finding -> note("warning: " + finding.line()));
         DefaultDirectory.warning(configuration).ifPresent(warning -> note("warning: " + warning));
         int jobs = configuration.indexers().size();

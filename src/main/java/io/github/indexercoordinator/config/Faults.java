@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 final class Faults {
     private static final Pattern QUOTED = Pattern.compile("(?s)[\"\\[].*[\"\\]…]");
 
+    /** Limits the memory for a mistake that an alias repeats in every job. */
+    private static final int MAX_WARNINGS = 5_000;
+
     private record Fault(Place place, String path, String text) {}
 
     private final Set<Fault> faults = new LinkedHashSet<>();
@@ -34,7 +37,12 @@ final class Faults {
     /** Adds an error for a key, or for the file if the path is empty. Repeats are ignored. */
     void add(Place place, String path, String text) {
         paths.add(path);
-        faults.add(new Fault(place, path, text));
+        faults.add(new Fault(place, path, listsNoMore() ? "" : text));
+    }
+
+    /** Whether the text of a further error would be dropped, so that it need not be worked out. */
+    boolean listsNoMore() {
+        return faults.size() >= Limits.LISTED_ERRORS;
     }
 
     void add(Place place, String path, InvalidValueException cause) {
@@ -51,6 +59,9 @@ final class Faults {
 
     /** Adds a warning, and prefixes its message with the location and the key. */
     void warn(Place place, String path, Warning warning) {
+        if (warning.kind() == Warning.Kind.OTHER && warnings.size() >= MAX_WARNINGS) {
+            return;
+        }
         String message = PrintableText.escaped(place + ": " + asWritten(path) + ": " + warning.message());
         warnings.add(new Warning(warning.kind(), warning.path(), message, warning.correction()));
     }
@@ -110,9 +121,13 @@ final class Faults {
     void throwIfAny(Configuration partial) throws ConfigurationException {
         if (!isEmpty()) {
             Redactor redactor = new Redactor(partial, Map.of());
-            Stream<String> lines = faults.stream()
+            Stream<String> listed = faults.stream()
+                    .limit(Limits.LISTED_ERRORS)
                     .sorted(Comparator.comparing(Fault::place))
                     .map(fault -> line(fault, redactor, partial.settings().references()));
+            Stream<String> lines = faults.size() > Limits.LISTED_ERRORS
+                    ? Stream.concat(listed, Stream.of("there are more errors; correct these first"))
+                    : listed;
             throw new ConfigurationException(
                     Stream.concat(unreadIncludes.stream(), lines).toList(),
                     areCausedByIncludes(partial) ? Optional.of(withMaskedWarnings(partial)) : Optional.empty());

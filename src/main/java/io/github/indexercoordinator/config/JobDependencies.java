@@ -98,10 +98,12 @@ record JobDependencies(Values values, Map<String, IndexerSettings> jobs, IndexSo
     }
 
     private void reportUnknown(String job, String name) {
-        String hint = NearestKey.nearest(name, jobs.keySet().stream())
-                .map(nearest -> "did you mean " + nearest + "?")
-                .orElse("define it under jobs");
-        values.fault(values.origin(job, Schema.AFTER), "unknown job " + Types.quote(name) + "; " + hint);
+        values.fault(values.origin(job, Schema.AFTER), () -> {
+            String hint = NearestKey.nearest(name, jobs.keySet().stream())
+                    .map(nearest -> "did you mean " + nearest + "?")
+                    .orElse("define it under jobs");
+            return "unknown job " + Types.quote(name) + "; " + hint;
+        });
     }
 
     private void reportCycle(String job, List<String> cycle) {

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.host.UntrustedFile;
+import io.github.indexercoordinator.config.yaml.YamlValues;
 import java.time.Duration;
 
 /**
@@ -96,6 +97,10 @@ public final class Limits {
     public static final int OUTPUT_CHUNK_BYTES = 256 << 10;
 
     public static final int CONFIGURATION_BYTES = 1 << 20;
+    /** The maps that one YAML map merges with {@code <<}, directly or through others. */
+    public static final int MERGED_MAPS = YamlValues.MAX_MERGED_MAPS;
+    /** The errors of a configuration that are listed. Suggesting a correction is slow if there are many jobs. */
+    public static final int LISTED_ERRORS = 100;
     /** The size of a file that another user may have written, or of a response from Magento or PHP. */
     public static final int FILE_BYTES = UntrustedFile.MAX_BYTES;
     /** The time for PHP to evaluate a file such as {@code env.php}. */

@@ -7,8 +7,10 @@ import java.util.regex.Pattern;
  * keys that the purpose needs, and a warning in the others.
  */
 public enum Purpose {
-    /** Running a node, or checking a node's configuration. All keys are needed. */
+    /** Running a node. All keys are needed. */
     NODE,
+    /** Checking a node's configuration in a command, which can have a smaller heap. All keys are needed. */
+    CHECK,
     /** A command that works with the lock stores but runs no configured job. */
     CLIENT,
     /** Sending a trigger, which works without a MySQL login. */
@@ -22,7 +24,7 @@ public enum Purpose {
 
     boolean needs(Key<?> key) {
         return switch (this) {
-            case NODE -> true;
+            case NODE, CHECK -> true;
             case CLIENT -> CLIENT_KEYS.matcher(key.path()).matches();
             case TRIGGER -> CLIENT.needs(key) && !key.equals(Schema.MYSQL_PASSWORD);
             case NOTIFY ->

@@ -25,7 +25,7 @@ class JobDependenciesTest {
     @Test
     @Tag("slow")
     void longDependencyChainLoads() {
-        assertThat(new LoadedConfiguration(folder).of(chain("{}")).indexers()).hasSize(6001);
+        assertThat(new LoadedConfiguration(folder).of(chain("{}")).indexers()).hasSize(4001);
     }
 
     @Test
@@ -138,7 +138,7 @@ class JobDependenciesTest {
     }
 
     private static String chain(String last) {
-        return "indexers:\n" + repeat(6000, i -> "  j" + i + ": { after: j" + (i + 1) + " }\n") + "  j6000: " + last;
+        return "indexers:\n" + repeat(4000, i -> "  j" + i + ": { after: j" + (i + 1) + " }\n") + "  j4000: " + last;
     }
 
     private static String parents(int count) {

@@ -15,7 +15,8 @@ final class ParsedYaml {
     static Document document(String text) throws ConfigurationException {
         Document document = Document.empty(Place.file(Path.of("test.yaml")));
         Faults faults = new Faults();
-        new YamlSource(document, new Substitution(Map.of()), faults, Purpose.NODE).read(text);
+        new YamlSource(document, new Substitution(Map.of()), faults, Purpose.NODE)
+                .read(text, ExpandedSize.ofProcess(Purpose.NODE, Map.of()));
         assertThat(faults.isEmpty()).as("the file has no faults").isTrue();
         return document;
     }

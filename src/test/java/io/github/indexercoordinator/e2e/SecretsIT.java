@@ -64,7 +64,7 @@ final class SecretsIT {
             eventually("the node has reloaded", () -> status().contains("second-typo"));
             assertFailureIsMasked("second");
 
-            Files.writeString(file, "lock: {ttl: hunter-misplaced}");
+            Files.writeString(file, "redis: {topology: none}\nlock: {ttl: hunter-misplaced}");
             node.signal("HUP");
             eventually("the reload is reported", () -> notifications().contains("lock.ttl"));
             Files.writeString(file, "http: {token:hunter-new}");

@@ -1,19 +1,24 @@
 package io.github.indexercoordinator.config.yaml;
 
-import java.io.StringReader;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.Parser;
+import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /** Parses YAML into nodes. Errors never quote the text, which may contain passwords. */
 public final class YamlParser {
@@ -30,10 +35,36 @@ public final class YamlParser {
 
     private YamlParser() {}
 
+    private record CountingParser(Parser parser, Runnable beforeNode) implements Parser {
+        @Override
+        public boolean checkEvent(Event.ID choice) {
+            return parser.checkEvent(choice);
+        }
+
+        @Override
+        public Event peekEvent() {
+            return parser.peekEvent();
+        }
+
+        @Override
+        public Event getEvent() {
+            Event event = parser.getEvent();
+            if (event instanceof NodeEvent) {
+                beforeNode.run();
+            }
+            return event;
+        }
+    }
+
     /** Parses the text and returns its root node, which is a YAML null scalar if the text is empty. */
     public static Node parse(String text, Place file) throws InvalidValueException {
+        return parse(text, file, () -> {});
+    }
+
+    /** @param beforeNode called for each key, value, list and map; it may throw to limit their number */
+    public static Node parse(String text, Place file, Runnable beforeNode) throws InvalidValueException {
         try {
-            return compose(SeparatorTabs.replace(text), file);
+            return compose(SeparatorTabs.replace(text), file, beforeNode);
         } catch (MarkedYAMLException e) {
             rejectPasteArtifacts(text, file);
             Place place = place(file, e.getProblemMark());
@@ -74,11 +105,16 @@ public final class YamlParser {
         return mark == null ? file : file.atLine(mark.getLine() + 1);
     }
 
-    private static Node compose(String text, Place file) throws InvalidValueException {
+    private static Node compose(String text, Place file, Runnable beforeNode) throws InvalidValueException {
         LoaderOptions options = new LoaderOptions();
         options.setMaxAliasesForCollections(MAX_ALIASES);
         Node root = new ScalarNode(Tag.NULL, "", null, null, ScalarStyle.PLAIN);
-        for (Node document : new Yaml(options).composeAll(new StringReader(text))) {
+        Composer composer = new Composer(
+                new CountingParser(new ParserImpl(new StreamReader(text), options), beforeNode),
+                new Resolver(),
+                options);
+        while (composer.checkNode()) {
+            Node document = composer.getNode();
             if (YamlValues.isNull(root)) {
                 root = document;
             } else if (!YamlValues.isNull(document)) {

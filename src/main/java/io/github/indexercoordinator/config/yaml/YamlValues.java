@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -32,6 +31,9 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
 
     /** The maximum nesting of a value. It also stops the recursion into an alias that contains itself. */
     private static final int MAX_DEPTH = 3;
+
+    /** Limits the recursion into maps that merge each other. */
+    public static final int MAX_MERGED_MAPS = 100;
 
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
 
@@ -77,15 +79,20 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
     /** A map's own entries, followed by those that it merges with {@code <<} and that no earlier entry overrides. */
     public List<NodeTuple> merged(MappingNode mapping) throws InvalidValueException {
         List<NodeTuple> entries = new ArrayList<>();
-        merge(mapping, entries, new HashSet<>());
+        merge(mapping, entries, new HashSet<>(), new HashSet<>());
         return entries;
     }
 
-    private void merge(MappingNode mapping, List<NodeTuple> entries, Set<Node> visited) throws InvalidValueException {
+    private void merge(MappingNode mapping, List<NodeTuple> entries, Set<String> overridden, Set<Node> visited)
+            throws InvalidValueException {
         if (!visited.add(mapping)) {
             return;
         }
-        Set<String> overridden = entries.stream().map(YamlValues::name).collect(Collectors.toSet());
+        if (visited.size() - 1 > MAX_MERGED_MAPS) {
+            throw new InvalidValueException("merges more than " + MAX_MERGED_MAPS
+                    + " maps with <<, counting those that they merge; put the shared keys into one map");
+        }
+        int first = entries.size();
         List<Node> sources = new ArrayList<>();
         for (NodeTuple entry : mapping.getValue()) {
             if (entry.getKeyNode().getTag().equals(Tag.MERGE)) {
@@ -97,12 +104,13 @@ public record YamlValues(Place file, ScalarReading<String> substitution, UnaryOp
                 entries.add(entry);
             }
         }
+        entries.subList(first, entries.size()).forEach(entry -> overridden.add(name(entry)));
         for (Node source : sources) {
             if (!(source instanceof MappingNode map)) {
                 throw new InvalidValueException(
                         YamlParser.place(file, source.getStartMark()), "<< must refer to a map, as in <<: *name");
             }
-            merge(map, entries, visited);
+            merge(map, entries, overridden, visited);
         }
     }
 
