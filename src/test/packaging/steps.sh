@@ -90,7 +90,7 @@ purge_package() {
 # usage: configure [YAML_LINE...]
 # Installs the package where it is missing, and writes both servers' configuration. An indented first line adds a job.
 # Both jobs append their server's name to /shared/JOB. "long" then runs until /shared/finish exists.
-# $LONG_SETTINGS replaces the settings that make it safe to rerun.
+# $MORE_DEFAULTS replaces onInterrupt: repeat, which also gives both releases the same configuration hash.
 configure() {
   each_server install_package
   # Its flock detects overlapping runs. In the job's command, it would cause a configuration warning.
@@ -102,10 +102,10 @@ SH
   tee "$WORK"/web{1,2}"$CONFIGURATION" >/dev/null <<YAML
 redis: { uris: ["redis://redis.example.com:6379/5"] }
 door: { socket: /run/indexer-coordinator/door }
-defaults: { directory: /shared }
+defaults: { directory: /shared${MORE_DEFAULTS-, onInterrupt: repeat} }
 indexers:
   quick: { command: [sh, -c, 'hostname >>quick'] }
-  long: { command: [/usr/local/bin/long-job]${LONG_SETTINGS-, onInterrupt: repeat} }
+  long: { command: [/usr/local/bin/long-job] }
 $(printf '%s\n' "$@")
 YAML
 }

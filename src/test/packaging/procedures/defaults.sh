@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # By default, a restart lets a job finish once, and a crash reports it without repeating it.
 
-LONG_SETTINGS='' configure 'lock: { ttl: 15s, killGrace: 1s }'
+MORE_DEFAULTS='' configure 'lock: { ttl: 15s, killGrace: 1s }'
 override_unit web1 TimeoutStopSec=8s
 start_long_job
 pid=$(node_pid web1)

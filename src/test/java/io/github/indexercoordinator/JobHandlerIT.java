@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests jobs that run a Java handler instead of a command, on embedded nodes. */
 @Tag("slow")
 final class JobHandlerIT {
-    private static final String JOB = "indexers: { report: { command: [], minInterval: 0s } }\n";
+    private static final String JOB = "indexers: { report: { command: [], minInterval: 0s, onInterrupt: repeat } }\n";
     private static final String SHORT_LEASE = "lock: { ttl: 8s, heartbeat: 1s, killGrace: 1s }\n";
 
     @AutoClose

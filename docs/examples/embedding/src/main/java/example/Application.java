@@ -14,6 +14,7 @@ public final class Application {
                         Thread.sleep(1000); // A timeout, a cancellation or a lost lease interrupts this.
                     }
                 })
+                .set("jobs.report.onInterrupt", "repeat") // After a crash, another process writes the report.
                 .start().await();
         Runtime.getRuntime().addShutdownHook(new Thread(node::stop));
         System.out.println("trigger " + node.trigger("report").await().getString("event"));

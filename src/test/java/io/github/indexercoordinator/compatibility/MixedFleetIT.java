@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MixedFleetIT {
     private static final String SETTINGS = """
             lock: { minInterval: 0s }
-            defaults: { directory: ., command: [sh, work.sh, '{indexer}'] }
+            defaults: { directory: ., command: [sh, work.sh, '{indexer}'], onInterrupt: repeat }
             indexers:
               price: { group: catalog }
               stock: { group: catalog, whenBusy: queue }

@@ -36,7 +36,7 @@ final class RollingUpgradeIT {
     private static final String JOBS = """
             stop: { wait: 20s }
             lock: { minInterval: 0s }
-            defaults: { directory: . }
+            defaults: { directory: ., onInterrupt: repeat }
             indexers:
               paused: { command: [touch, ran-while-paused] }
               long: { whenBusy: skip, command: [sh, -c, 'while [ -e hold ]; do sleep 0.1; done'] }

@@ -28,7 +28,7 @@ final class Scenario {
     /** The jobs {@code queued} and {@code interrupted} run until the file {@code finish} exists. */
     static final String JOBS = """
             stop: { wait: 0s }
-            defaults: { directory: . }
+            defaults: { directory: ., onInterrupt: repeat }
             events: { outputTail: 1000 }
             indexers:
               succeeded: { command: [sh, -c, 'env | grep ^INDEXER_ > environment'] }

@@ -27,7 +27,7 @@ final class CrashReportIT extends InstalledFleetSite {
 
     @BeforeEach
     void defineJobs() {
-        fleet.define("import", "");
+        fleet.define("import", "onInterrupt: repeat");
         fleet.define("feed", "");
     }
 

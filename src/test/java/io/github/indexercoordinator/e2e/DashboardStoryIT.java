@@ -124,7 +124,7 @@ final class DashboardStoryIT {
         return """
                 mysql: { uri: "%s", commandTimeout: 500ms }
                 lock: { ttl: 3s, heartbeat: 300ms, killGrace: 200ms }
-                defaults: { command: [sleep, "60"], directory: /tmp }
+                defaults: { command: [sleep, "60"], directory: /tmp, onInterrupt: repeat }
                 indexers: { price: {}, stock: {}, search: {} }
                 """.formatted(mariadb.uri("shop"));
     }

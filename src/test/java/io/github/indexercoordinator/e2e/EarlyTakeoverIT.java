@@ -76,7 +76,8 @@ final class EarlyTakeoverIT {
 
     private void configure(String stores, String jobs) throws IOException {
         Files.writeString(folder.resolve("job"), "echo \"$INDEXER_RUN_ID\" >> \"$1\"; shift; \"$@\"\n");
-        settings = stores + "\n" + LONG_LEASE + "defaults: { directory: " + folder + " }\njobs:\n" + jobs.indent(2);
+        settings = stores + "\n" + LONG_LEASE + "defaults: { onInterrupt: repeat, directory: " + folder + " }\njobs:\n"
+                + jobs.indent(2);
     }
 
     private String redisAlone() throws Exception {

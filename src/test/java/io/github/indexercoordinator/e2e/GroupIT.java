@@ -100,7 +100,7 @@ final class GroupIT {
                 INDEXERS.stream().map(id -> id + ": { group: catalog }").collect(Collectors.joining(", "));
         return """
                 lock: { ttl: %s, heartbeat: 1s, killGrace: 200ms }
-                defaults: { command: ["true"], directory: /tmp }
+                defaults: { command: ["true"], directory: /tmp, onInterrupt: repeat }
                 indexers: { %s }
                 """.formatted(ttl, indexers);
     }

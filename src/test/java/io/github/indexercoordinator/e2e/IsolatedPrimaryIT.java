@@ -23,7 +23,7 @@ final class IsolatedPrimaryIT {
     private static final String SETTINGS = """
             redis: { topology: sentinel, sentinelMaster: shop, uris: %s }
             lock: { ttl: 6s, heartbeat: 500ms, killGrace: 200ms }
-            defaults: { command: ["true"], directory: /tmp }
+            defaults: { command: ["true"], directory: /tmp, onInterrupt: repeat }
             indexers: { price: {}, stock: {} }
             """;
 

@@ -154,7 +154,7 @@ final class RealNodesIT {
                 name, folder, more + """
                 redis: { waitAfterStart: false, uris: ["%s"], commandTimeout: 500ms%s }
                 lock: { ttl: %s, heartbeat: 500ms, killGrace: 1s }
-                defaults: { command: [bash, "%s"], directory: "%s" }
+                defaults: { command: [bash, "%s"], directory: "%s", onInterrupt: repeat }
                 indexers: { price: {} }
                 """.formatted(redis.uri(), redisPart, ttl, folder.resolve("work.sh"), folder));
         nodes.add(node);

@@ -158,7 +158,7 @@ final class RolloutIT {
 
     @Test
     void abandonedRunOfARemovedJobIsNotifiedWithoutADrain() throws Exception {
-        Node old = start(targets("/shared") + "jobs: { long: { onInterrupt: fail } }");
+        Node old = start(targets("/shared") + "stop: { wait: 0s }\njobs: { long: { onInterrupt: fail } }");
         run(old, "long");
         start(targets("/shared") + "jobs: { added: {} }");
 
@@ -202,7 +202,8 @@ final class RolloutIT {
 
     @CanIgnoreReturnValue
     private Node start(String settings) throws Exception {
-        String common = "\nlock: { minInterval: 0s }\ndefaults: { command: [work], directory: /tmp }\n";
+        String common =
+                "\nlock: { minInterval: 0s }\ndefaults: { command: [work], directory: /tmp, onInterrupt: repeat }\n";
         Node node = new Node(Fleet.configuration("pod" + nodes.size(), stores.yaml(setup) + common + settings));
         nodes.add(node);
         node.working(command -> command.stopped().onSuccess(signalled -> command.exit(143)));

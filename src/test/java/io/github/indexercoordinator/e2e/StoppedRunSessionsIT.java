@@ -112,6 +112,7 @@ final class StoppedRunSessionsIT {
                 redis: { topology: none }
                 mysql: { uri: '%s' }
                 lock: { ttl: %s, heartbeat: 500ms, killGrace: 1s }
+                defaults: { onInterrupt: repeat }
                 jobs:
                   work: { command: sh job, directory: %s, timeout: %s, earlyTakeover: true, whenBusy: queue }
                 """.formatted(MariadbProcess.uri(port, "shop").replace("test@", user + "@"), ttl, folder, timeout)

@@ -23,7 +23,7 @@ final class TakeoverHerdIT {
     private static final int WATCHERS = 60;
     private static final String SETTINGS = """
             lock: { ttl: 15s, heartbeat: 5s, killGrace: 200ms }
-            defaults: { command: ["true"], directory: /tmp }
+            defaults: { command: ["true"], directory: /tmp, onInterrupt: repeat }
             indexers: { price: {} }
             """;
 

@@ -99,7 +99,7 @@ final class DashboardPart implements Bench.Part {
                 redis: { waitAfterStart: false, uris: ["%s"] }
                 lock: { ttl: 60s, minInterval: 0s, killGrace: 500ms }
                 log: { level: warn }
-                defaults: { command: [sleep, "10"], directory: "%s" }
+                defaults: { command: [sleep, "10"], directory: "%s", onInterrupt: repeat }
                 indexers:
                 """.formatted(site.redis().uri(), site.folder()) + indexers;
     }

@@ -83,7 +83,7 @@ final class ManyPart implements Bench.Part {
                 lock: { ttl: %dms, killGrace: 1s }
                 http: { port: 0, token: not-a-secret }
                 log: { level: %s }
-                defaults: { command: ["true"], directory: "%s" }
+                defaults: { command: ["true"], directory: "%s", onInterrupt: repeat }
                 indexers:
                 """.formatted(site.redis().uri(), TTL_MILLIS, logLevel, site.folder()) + indexers;
     }

@@ -74,6 +74,7 @@ final class WatchingPart implements Bench.Part {
         String settings = """
                 redis: { topology: none }
                 mysql: { uri: "%s" }
+                defaults: { onInterrupt: repeat }
                 jobs: { %s: { command: [sh, -c, "echo $$ >%s.pid; exec sleep 600"], directory: "%s" } }
                 """.formatted(uri, name, name, site.folder());
         NodeProcess node = site.startNode(name, settings, jar);

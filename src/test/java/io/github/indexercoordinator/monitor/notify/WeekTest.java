@@ -34,8 +34,8 @@ final class WeekTest {
         minNodes: 2
         indexers:
           backup: { schedule: "0 2 * * *" }
-          erp: { expectSchedule: "*/15 8-17 * * 1-5" }
-          queue: { schedule: "*/20 * * * *" }
+          erp: { expectSchedule: "*/15 8-17 * * 1-5", onInterrupt: repeat }
+          queue: { schedule: "*/20 * * * *", onInterrupt: repeat }
         """;
 
     private final Random random = new Random(7);
