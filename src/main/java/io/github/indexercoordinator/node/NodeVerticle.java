@@ -369,7 +369,8 @@ public final class NodeVerticle extends VerticleBase {
 
     /** {@return how long a stop lets the runs continue} */
     public StopWait stopWait() {
-        return new StopWait(configuration.current().stop().waitFor(), !exposure.ownsJvm());
+        Configuration current = configuration.current();
+        return new StopWait(current.stop().waitFor(), !exposure.ownsJvm(), StoreConnections.hasSharedStore(current));
     }
 
     /** {@return a future that completes when the stopping node no longer lets any run continue} */

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens to runs and triggers while a stopping node waits for its runs to end. */
 @Tag("slow")
@@ -252,9 +254,10 @@ final class StopIT {
         second.command("feed").exit(0);
     }
 
-    @Test
-    void stoppingNodeWithoutALockStoreRefusesTriggers() throws Exception {
-        Node alone = new Node(Fleet.configuration("web1", waiting("30m") + "redis: { topology: none }"));
+    @ParameterizedTest(name = "stop.wait: {0}")
+    @ValueSource(strings = {"30m", "auto"})
+    void stoppingNodeWithoutALockStoreFinishesEveryRunAndRefusesTriggers(String wait) throws Exception {
+        Node alone = new Node(Fleet.configuration("web1", waiting(wait) + "redis: { topology: none }"));
         alone.deploy();
         try {
             alone.request("price", "t-1");
@@ -262,6 +265,7 @@ final class StopIT {
             Future<Void> stopping = alone.undeploy();
             isRenewed(alone);
             assertThat(alone.http("POST", "/api/triggers/stock").statusCode()).isEqualTo(503);
+            assertThat(command.stopped().isComplete()).isFalse();
             command.exit(0);
             answer(stopping);
         } finally {
