@@ -150,7 +150,7 @@ function alive(indexer, now) {
   if (rest === null) return "no expiry";
   if (state(indexer) === "revoked") return `revoked; expires in ${left(rest)}`;
   const renewed = ago(renewedAgo(indexer, now));
-  if (state(indexer) === "silent") return `last renewed ${renewed}; another node can take over in ${left(rest)}`;
+  if (state(indexer) === "silent") return `last renewed ${renewed}; the lock expires in ${left(rest)}`;
   return `${indexer.lock.holder ? `renewed ${renewed}; ` : ""}expires in ${left(rest)}`;
 }
 

@@ -151,7 +151,7 @@ final class ForegroundNode implements NodeRunner {
         } catch (TimeoutException slow) {
             throw new CommandFailure(
                     ExitCode.INTERNAL,
-                    "the node did not stop cleanly, so its last runs may be repeated;"
+                    "the node did not stop cleanly, so its last runs may count as interrupted;"
                             + " check that the lock stores are reachable");
         }
     }
