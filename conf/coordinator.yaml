@@ -228,6 +228,7 @@ defaults:
   hungAfter: auto
   # Exit codes that count as success. The list replaces the default, so include 0.
   successCodes: [0]
+  # Child processes that outlive the command this long are killed. The run then fails, except with 0s.
   waitForChildren: 5s
   # skip or queue
   whenBusy: skip

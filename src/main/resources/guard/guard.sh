@@ -22,14 +22,15 @@
 # A line of any other form is skipped: the moments known stay in force. The end of the input means: stop now.
 # Words: "refused" (the first line had passed, nothing was started), or "started PID", and then, only when nothing of the run is
 # alive, "empty CODE [ended] [children]". "ended": the guard stopped the work. "children": it killed child processes that
-# outlived the command, which "lingering" announces shortly before. All words fit into the pipe, so no reader can block the guard.
+# outlived the command, which "lingering" announces shortly before, and "killed NAME..." names. The agents of GnuPG and SSH
+# are no such processes: they are killed only if the work is stopped. All words fit into the pipe, so no reader can block the guard.
 # "exited CODE [ended] [children]" is the result so far, once the command has exited by itself. It does not mean that the run
 # is over. It lets the reader keep the result if the guard dies, as a shell does when it cannot fork for its search.
 # Without FIFOs, a TERM to the guard also adds "ended" after the command has exited, because the command probably received it too.
 
 unset INDEXER_GUARD
 g_run=$1 g_grace=$2 g_cgroup=$3 g_fifos=$4 g_part='' g_over='' g_ends=0 g_tick=1 g_now=0 g_stop=0 g_kill=0 g_child=''
-g_warned='' g_term='' g_code='' g_signal=''
+g_warned='' g_term='' g_code='' g_signal='' g_spare='' g_agents='' g_group_has_agent=''
 shift 4
 
 # A terminal's stop and hang-up, or a reader that went away, must not end or hold the one who has to end the command.
@@ -101,7 +102,7 @@ g_alive() { # whether process $1 lives; its group and session. A zombie may stay
     read -r g_line <"/proc/$1/stat" || return 1
     # shellcheck disable=SC2086 # to be split, behind a name that may hold blanks
     set -- ${g_line##*) }
-    g_group=$3 g_session=$4
+    g_parent=$2 g_group=$3 g_session=$4
     case $1 in [ZX]) [ "${18}" -gt 1 ] ;; esac
 }
 
@@ -121,8 +122,72 @@ g_members() { # the pattern of a living process in one of the sessions $1, as it
     g_line="[)] ([^ZX]( [0-9]+){2} ($1) |[ZX]( [0-9]+){2} ($1)( [-0-9]+){13} ([2-9]|1[0-9]))[^)]*\$"
 }
 
+g_pipe_end() { # whether the file $1 in fdinfo describes the reading (0) or writing (1) end of a pipe, as $2 says
+    # The flags exclude opened files without a stat, which would block on a mount that hangs.
+    { read -r g_line && read -r _ g_line; } <"$1" || return
+    case $g_line in 0"$2" | 0400"$2" | 0200[04]00"$2") ;; *) false ;; esac
+}
+
+g_writes_to() { # whether the process in directory $1 writes to the pipe that descriptor $3 of the one in $2 reads
+    g_pipe_end "$2/fdinfo/$3" 0 || return
+    for g_writer in "$1"/fdinfo/*; do
+        # shellcheck disable=SC3013 # ash has -ef
+        g_pipe_end "$g_writer" 1 && [ "$1/fd/${g_writer##*/}" -ef "$2/fd/$3" ] && return
+    done
+    false
+}
+
+g_is_proxy() { # whether process $1 is the ProxyCommand of a shared connection. It is no child of the master, but has a pipe each way
+    g_pipe_end "/proc/$1/fdinfo/0" 0 || return
+    if [ -z "$g_masters" ]; then # a master's title overwrites its mark
+        g_search '^ssh: .*mux]' /proc/[0-9]*/cmdline
+        g_masters="$g_paths "
+    fi
+    for g_master in $g_masters; do
+        g_master=${g_master%/*}
+        g_writes_to "$g_master" "/proc/$1" 0 || continue
+        for g_reader in "$g_master"/fdinfo/*; do
+            g_writes_to "/proc/$1" "$g_master" "${g_reader##*/}" && return
+        done
+    done
+    false
+}
+
+g_is_agent() { # whether process $1 is an agent that a tool has started by itself, or the child of a known agent
+    g_alive "$1" || return
+    case $g_agents in *" $g_parent "*) return 0 ;; esac
+    case ${g_line#* } in
+        '(gpg-agent) '* | '(dirmngr) '* | '(keyboxd) '* | '(scdaemon) '*) return 0 ;;
+        '(ssh-agent) S '*) return 0 ;; # unless it sleeps, it may be about to become the COMMAND of "ssh-agent COMMAND"
+    esac
+    IFS= read -r -n 256 g_line <"/proc/$1/cmdline"
+    case $g_line in 'ssh: '*'mux]'*) return 0 ;; esac # only the master of ControlPersist takes this title
+    g_is_proxy "$1"
+}
+
+g_spare_agents() { # moves the agents from g_found to g_agents
+    g_masters='' g_again=1
+    while [ -n "$g_again" ]; do
+        g_again='' g_work=''
+        for g_pid in $g_found; do
+            case "$g_work $g_agents" in *" $g_pid "*) continue ;; esac
+            if g_is_agent "$g_pid"; then
+                g_agents="$g_agents $g_pid " g_again=1
+                [ "$g_group" != "$g_child" ] || g_group_has_agent=1
+            else
+                g_work="$g_work $g_pid"
+            fi
+        done
+        g_found=$g_work
+    done
+}
+
+g_release_agents() { # into the guard's own cgroup, so that the run's can be killed and removed
+    for g_pid in $g_agents; do echo "$g_pid" >"${g_cgroup%/*}/cgroup.procs"; done
+}
+
 g_find() { # the living processes of the run into g_found: by mark, by session, by cgroup; fails when there are none
-    g_found='' g_sessions=$g_child
+    g_found='' g_sessions=$g_child g_agents='' g_group_has_agent=''
     if [ ! -d /proc/self ]; then kill -0 -- "-$g_child" && g_found=' '; return; fi
     ! g_running || g_found=" $g_child" # in its first moments it has neither session nor mark
     g_members "$g_child"
@@ -147,15 +212,41 @@ $g_line" /proc/[0-9]*/environ /proc/[0-9]*/stat
     fi
     if [ -n "$g_cgroup" ]; then
         while read -r g_path; do g_found="$g_found $g_path"; done <"$g_cgroup/cgroup.procs"
+    fi
+    [ -z "$g_spare" ] || g_spare_agents
+    if [ -n "$g_cgroup" ] && [ -z "$g_found" ]; then
+        g_release_agents
         while read -r g_path; do [ "$g_path" != "populated 1" ] || g_found="$g_found "; done <"$g_cgroup/cgroup.events"
     fi
     [ -n "$g_found" ]
 }
 
-g_send() { # signal $1 to all that was found outside the group: nobody hears TERM twice
+g_send_group() {
+    [ -n "$g_group_has_agent" ] || kill -s "$1" -- "-$g_child"
+}
+
+g_send() { # signal $1 to all that was found and that g_send_group does not reach: nobody hears TERM twice
     for g_path in $g_found; do
-        ! g_alive "$g_path" || [ "$g_group" = "$g_child" ] || kill -s "$1" "$g_path"
+        g_alive "$g_path" || continue
+        if [ "$g_group" != "$g_child" ] || [ -n "$g_group_has_agent" ]; then kill -s "$1" "$g_path"; fi
     done
+}
+
+g_report_names() { # of the processes in g_found. A process can give itself any name, even one that includes its arguments
+    g_names=''
+    for g_pid in $g_found; do
+        g_name=''
+        read -r g_name _ <"/proc/$g_pid/comm"
+        # shellcheck disable=SC3060 # ash has this replacement
+        g_name=${g_name//[!A-Za-z0-9._+-]/_}
+        case "$g_names " in *" $g_name "*) ;; *) g_names="$g_names${g_name:+ }$g_name" ;; esac
+        [ "${#g_names}" -lt 100 ] || break
+    done
+    echo "killed$g_names" >&9
+}
+
+g_forget_agents() { # from now on they are killed like any other process
+    g_spare='' g_agents='' g_group_has_agent=''
 }
 
 g_report() { # the word $1 with the exit code $2
@@ -169,21 +260,25 @@ g_report() { # the word $1 with the exit code $2
 g_ask() { # the group first, for that needs neither search nor fork; what is stopped hears TERM only when it goes on
     g_last=$((g_now + g_grace))
     [ -z "$g_code" ] || g_report exited "$g_code"
-    kill -s TERM -- "-$g_child"
-    kill -s CONT -- "-$g_child"
+    g_send_group TERM
+    g_send_group CONT
     ! g_find || { g_send TERM && g_send CONT; }
 }
 
 g_end() {
-    kill -s KILL -- "-$g_child"
-    [ -z "$g_cgroup" ] || echo 1 >"$g_cgroup/cgroup.kill"
+    [ "$g_now" -lt "$g_kill" ] || g_forget_agents
+    g_send_group KILL
+    if [ -n "$g_cgroup" ]; then
+        g_release_agents
+        echo 1 >"$g_cgroup/cgroup.kill"
+    fi
     g_send KILL
 }
 
 g_leftovers() { # the command has exited but its children have not: waits for them until $g_patience, within the lease
     if [ -n "$g_over$g_how" ] || [ "$g_now" -ge "$g_stop" ] || [ "$g_now" -ge "$g_kill" ]; then
         [ -n "$g_how" ] || g_how=' ended children'
-        g_ask
+        g_forget_agents
     elif [ -n "$g_signal" ]; then
         g_how=' children'
         case $g_code-$g_signal in # interrupted work is not a success
@@ -191,14 +286,16 @@ g_leftovers() { # the command has exited but its children have not: waits for th
             0-INT) g_code=130 ;;
             0-*) g_code=143 ;;
         esac
-        g_ask
+        g_forget_agents
     elif [ "$g_now" -ge "$g_patience" ] && [ -n "$g_warned" ]; then
         g_how=' children'
-        g_ask
     elif [ "$g_now" -ge "$g_patience" ]; then
         g_warned=1 g_patience=$((g_now + 200))
         echo lingering >&9 # the last chance to record their database connections
     fi
+    [ -n "$g_how" ] || return
+    [ -z "$g_code" ] || g_report_names
+    g_ask
 }
 
 g_check_script() { # the kernel reports an interpreter line that ends in CRLF only as "No such file or directory"
@@ -247,7 +344,7 @@ if g_running; then
     g_how=' ended'
 else
     wait "$g_child"
-    g_code=$?
+    g_code=$? g_spare=1
     g_report exited "$g_code"
 fi
 g_patience=$((g_now + ${g_linger:?}))

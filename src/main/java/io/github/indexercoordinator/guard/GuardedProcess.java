@@ -68,8 +68,42 @@ public interface GuardedProcess {
      * @param byItself false if the guard or the node stopped it
      * @param killedChildren whether child processes outlived it and were killed
      * @param outputCut whether its output was not read to the end
+     * @param killedPrograms the names of the killed child processes, as far as they are known
      */
-    record Ending(int exitCode, boolean byItself, boolean killedChildren, boolean outputCut) {
+    record Ending(
+            int exitCode, boolean byItself, boolean killedChildren, boolean outputCut, List<String> killedPrograms) {
+        private static final int MAX_PROGRAMS = 8;
+        private static final int LONGEST_NAME = 15;
+
+        /**
+         * Limits the programs' names to a few short, plain words, because a process can give itself any name.
+         *
+         * @param exitCode the command's exit code; 128 + n after signal n
+         * @param byItself false if the guard or the node stopped it
+         * @param killedChildren whether child processes outlived it and were killed
+         * @param outputCut whether its output was not read to the end
+         * @param killedPrograms the names of the killed child processes, as far as they are known
+         */
+        public Ending {
+            killedPrograms = killedPrograms.stream()
+                    .map(name -> name.replaceAll("[^A-Za-z0-9._+-]", "_"))
+                    .map(name -> name.substring(0, Math.min(name.length(), LONGEST_NAME)))
+                    .limit(MAX_PROGRAMS)
+                    .toList();
+        }
+
+        /**
+         * An ending that names no killed programs.
+         *
+         * @param exitCode the command's exit code; 128 + n after signal n
+         * @param byItself false if the guard or the node stopped it
+         * @param killedChildren whether child processes outlived it and were killed
+         * @param outputCut whether its output was not read to the end
+         */
+        public Ending(int exitCode, boolean byItself, boolean killedChildren, boolean outputCut) {
+            this(exitCode, byItself, killedChildren, outputCut, List.of());
+        }
+
         /**
          * An ending whose output is complete.
          *
@@ -100,9 +134,20 @@ public interface GuardedProcess {
             return new Ending(Integer.parseInt(words[1]), !flags.contains("ended"), flags.contains("children"));
         }
 
+        /**
+         * Names the killed programs.
+         *
+         * @param names the names of the killed child processes
+         * @return a copy with these names
+         */
+        public Ending withKilledPrograms(List<String> names) {
+            return new Ending(exitCode, byItself, killedChildren, outputCut, names);
+        }
+
         /** {@return the warning for the user if {@link #killedChildren} is true} */
         public String killedChildrenWarning() {
             return "killed child processes that outlived the command"
+                    + (killedPrograms.isEmpty() ? "" : " (" + String.join(", ", killedPrograms) + ")")
                     + (byItself ? "; make the command wait for them, or raise waitForChildren" : "");
         }
     }

@@ -72,6 +72,7 @@ final class GuardedRun implements GuardedProcess {
     /** The command's result, which the guard reports before it searches for remaining processes. */
     private volatile @Nullable Ending reportedExit;
 
+    private volatile List<String> killedPrograms = List.of();
     private volatile boolean killedByNode;
 
     GuardedRun(
@@ -205,6 +206,8 @@ final class GuardedRun implements GuardedProcess {
             firstStatus.complete("refused");
         } else if (words[0].equals("lingering")) {
             aboutToKillChildren.tryComplete();
+        } else if (words[0].equals("killed")) {
+            killedPrograms = List.of(words).subList(1, words.length);
         } else if (words[0].equals("exited")) {
             reportedExit = Ending.read(words);
         } else if (words[0].equals("empty")) {
@@ -230,7 +233,8 @@ final class GuardedRun implements GuardedProcess {
             }
         } finally {
             boolean cut = !outputRead.isDone();
-            ended.tryComplete(new Ending(ending.exitCode(), ending.byItself(), ending.killedChildren(), cut));
+            ended.tryComplete(
+                    new Ending(ending.exitCode(), ending.byItself(), ending.killedChildren(), cut, killedPrograms));
         }
     }
 

@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,7 @@ public final class RelayedGuard implements GuardedProcess {
     private Consumer<String> signals = this::signal;
     private @Nullable RunProcesses processes;
     private @Nullable GuardTerm term;
+    private List<String> killedPrograms = List.of();
     private boolean stopped;
     /** The newest kill deadline that the client has echoed. */
     private Duration echoedDeadline = Duration.ZERO;
@@ -111,8 +114,10 @@ public final class RelayedGuard implements GuardedProcess {
             signals.accept(signal.group(1));
         } else if (line.equals("lingering")) {
             aboutToKillChildren.tryComplete();
+        } else if (line.startsWith("killed ")) {
+            killedPrograms = Stream.of(line.split(" ")).skip(1).toList();
         } else if (EMPTY.matcher(line).matches()) {
-            ended.tryComplete(Ending.read(line.split(" ", -1)));
+            ended.tryComplete(Ending.read(line.split(" ", -1)).withKilledPrograms(killedPrograms));
         }
     }
 

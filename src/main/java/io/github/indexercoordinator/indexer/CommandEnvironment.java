@@ -6,6 +6,7 @@ import java.util.Map;
 /** The environment variables that describe a run to its command. */
 public final class CommandEnvironment {
     public static final String JOB = "INDEXER_ID";
+    public static final String RUN_ID = "INDEXER_RUN_ID";
     public static final String FENCE = "INDEXER_FENCE";
     public static final String ATTEMPT = "INDEXER_ATTEMPT";
 
@@ -20,7 +21,7 @@ public final class CommandEnvironment {
         return Map.of(
                 JOB,
                 indexer,
-                "INDEXER_RUN_ID",
+                RUN_ID,
                 run.id(),
                 FENCE,
                 Long.toString(run.fence()),

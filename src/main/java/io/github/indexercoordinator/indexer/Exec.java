@@ -24,6 +24,7 @@ import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LedgerMemory;
 import io.github.indexercoordinator.lock.LockStores.Member;
 import io.github.indexercoordinator.lock.LockTerms;
+import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.lock.Reservation;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.SlotCall;
@@ -31,6 +32,7 @@ import io.github.indexercoordinator.lock.SlotRun;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -184,7 +186,18 @@ public final class Exec {
         record Unanswered(Optional<String> reason) implements Result {}
 
         /** An {@code exec --slot} did not start. The kind is the decision of {@link SlotCall#decide}. */
-        record SlotRefused(Decision.Kind kind, Optional<Holder> holder) implements Result {}
+        record SlotRefused(Decision.Kind kind, Optional<Holder> holder) implements Result {
+            /**
+             * Whether the lock is held by a run that has made this call, directly or not. Such a call can never run.
+             *
+             * @param callingRuns the run ids in the environments of the caller and its ancestors
+             */
+            public boolean isBlockedBy(Collection<String> callingRuns) {
+                return holder.map(held -> OwnerToken.runId(held.ownerToken()))
+                        .filter(callingRuns::contains)
+                        .isPresent();
+            }
+        }
 
         /**
          * An {@code exec --slot} has waited through a store outage. The stores are back, but other servers
@@ -368,7 +381,7 @@ public final class Exec {
         private Future<Result> exited(Ending ending) {
             workload.exited(ending);
             boolean stopped = wasStopped(ending);
-            RunResult own = resultOf(ending);
+            int exitCode = exitCode(ending);
             LastRun ended = conclude(ending);
             Future<?> stored = stopped || workload.output().isEmpty()
                     ? Future.succeededFuture()
@@ -377,7 +390,7 @@ public final class Exec {
                 if (!work.isResultStored()) {
                     workload.resultNotStored();
                 }
-                return new Result.Ended(own.exitCode(), stopped);
+                return new Result.Ended(exitCode, stopped);
             });
         }
 
@@ -389,10 +402,21 @@ public final class Exec {
             return leaseLost || !ending.byItself();
         }
 
+        private List<Integer> successCodes() {
+            return order.info().kind() == RunKind.EXEC ? order.target().successCodes() : List.of(0);
+        }
+
+        private int exitCode(Ending ending) {
+            RunResult own = resultOf(ending);
+            if (own.exitCode() != ending.exitCode()) {
+                return own.exitCode();
+            }
+            return KilledWork.exitCode(ending, successCodes(), order.target().waitForChildren());
+        }
+
+        /** The result of the command itself, whatever happened to its child processes. */
         private RunResult resultOf(Ending ending) {
-            RunResult ofCommand = order.info().kind() == RunKind.EXEC
-                    ? RunResult.of(ending.exitCode(), order.target().successCodes())
-                    : RunResult.of(ending.exitCode());
+            RunResult ofCommand = RunResult.of(ending.exitCode(), successCodes());
             boolean outputLost = workload.output().filter(ExecOutput::isLost).isPresent();
             return ofCommand.succeeded() && outputLost ? ExecOutput.LOST : ofCommand;
         }
@@ -407,7 +431,17 @@ public final class Exec {
             if (exit.isEmpty()) {
                 return endedAs(RunOutcome.INTERRUPTED);
             }
-            return own.succeeded() ? endedAs(RunOutcome.SUCCEEDED) : run.execFailed(own.exitCode(), wallClock.millis());
+            Optional<KilledWork> killed = work.killedWork();
+            if (!own.succeeded()) {
+                String kill =
+                        killed.map(programs -> " and " + programs.description()).orElse("");
+                return run.execFailed("exit code " + own.exitCode() + kill, wallClock.millis());
+            }
+            if (killed.isPresent() && KilledWork.isFailure(order.target().waitForChildren())) {
+                exit = exit.map(killed.get()::fail);
+                return run.execFailed(killed.get().description(), wallClock.millis());
+            }
+            return endedAs(RunOutcome.SUCCEEDED);
         }
 
         /**

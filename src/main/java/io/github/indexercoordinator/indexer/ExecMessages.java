@@ -51,6 +51,11 @@ public record ExecMessages(List<String> locks) {
                 });
     }
 
+    public String nestedSlot() {
+        return about("exec --slot cannot get a lock that its own run holds, so the command was not started;"
+                + " remove this prefix from the command or script that the run starts");
+    }
+
     public String awaitsOtherServers() {
         return about("the lock stores are back, and other servers may still be reconnecting");
     }

@@ -1,7 +1,6 @@
 package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.event.LogLine;
-import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
@@ -74,6 +73,7 @@ final class LeasedWork implements Lease.Listener {
     private boolean released;
     private boolean stopping;
     private boolean lossReported;
+    private Optional<KilledWork> killedWork = Optional.empty();
     private boolean killedChildren;
     private boolean mayHaveLeftStatements;
     private boolean mustExit;
@@ -132,6 +132,11 @@ final class LeasedWork implements Lease.Listener {
         return killedChildren;
     }
 
+    /** The child processes that were killed after any of the commands, except by a stop. */
+    Optional<KilledWork> killedWork() {
+        return killedWork;
+    }
+
     /**
      * Declares that the processes connect to the database through a Unix socket. The node cannot see such sessions, so
      * finding none does not prove that no statement is running.
@@ -180,6 +185,9 @@ final class LeasedWork implements Lease.Listener {
 
     private void exited(Ending ending) {
         killedChildren |= ending.killedChildren();
+        KilledWork.of(ending)
+                .ifPresent(killed ->
+                        killedWork = Optional.of(killedWork.orElse(killed).plus(killed)));
         mayHaveLeftStatements |=
                 !ending.byItself() || ending.killedChildren() || ending.exitCode() > RunResult.SIGNAL_EXIT_BASE;
         if (usesDatabaseSocket && ending.killedChildren()) {
@@ -384,19 +392,18 @@ final class LeasedWork implements Lease.Listener {
     }
 
     /**
-     * Records in the ledger whether the run left child processes that had to be killed. A stopped run is ignored,
-     * because its children are killed on purpose.
+     * Records in the ledger whether the run left child processes that had to be killed. A failed run is ignored,
+     * because its failure is already reported.
      */
     private Ledger recordChildren(Ledger ledger, LastRun ended) {
         RunInfo info = ended.info();
-        boolean succeeded = info.outcome().succeeded();
-        if (!info.countsAsResult() || !(succeeded || info.outcome().equals(RunOutcome.FAILED))) {
+        if (!info.countsAsResult() || info.outcome().failedOrTimedOut()) {
             return ledger;
         }
-        if (killedChildren) {
-            return KilledChildren.record(ledger, ended);
+        if (killedWork.isPresent()) {
+            return KilledChildren.record(ledger, ended, killedWork.get().programs());
         }
-        return succeeded ? KilledChildren.clear(ledger, ended) : ledger;
+        return info.outcome().succeeded() ? KilledChildren.clear(ledger, ended) : ledger;
     }
 
     @Override

@@ -83,9 +83,8 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
         return new LastRun(fence, ownerToken, tries, info.ended(outcome, "", atMillis, id()));
     }
 
-    /** A copy of this {@code exec}, marked as failed with its command's exit code. */
-    public LastRun execFailed(int exitCode, long atMillis) {
-        String reason = "exit code " + exitCode;
+    /** A copy of this {@code exec}, marked as failed for a reason such as {@code exit code 3}. */
+    public LastRun execFailed(String reason, long atMillis) {
         if (info.kind() == RunKind.DEPLOYMENT) {
             return new LastRun(fence, ownerToken, tries, info.ended(RunOutcome.FAILED, reason, atMillis, id()));
         }

@@ -22,7 +22,7 @@ final class LauncherUpgradeIT {
 
     private static final String JOBS = """
             defaults: { directory: ., command: [touch, 'ran-{indexer}'] }
-            jobs: { feed: {}, export: {}, backup: {}, report: {} }
+            jobs: { feed: {}, export: {}, backup: {}, report: {}, nested: {} }
             """;
 
     @TempDir
@@ -54,6 +54,10 @@ final class LauncherUpgradeIT {
                 assertThat(call("exec backup -- sh -c 'echo $INDEXER_ID; exit 3'"))
                         .isEqualTo("backup\nexit 3\n");
                 assertThat(call("exec --slot=1h report -- echo first")).isEqualTo("first\nexit 0\n");
+                assertThat(call("exec backup -- $HOME/indexer-coordinator exec --slot nested -- echo inner"))
+                        .isEqualTo("inner\nexit 0\n");
+                assertThat(call("exec backup -- sh -c 'sleep 600 & exit 3'"))
+                        .matches("backup: killed child processes [^\n]*\nexit 3\n");
                 pollSlowly(
                         "status shows the failure", () -> call("status").matches("(?s).*\nbackup +failing.*exit 0\n"));
             }

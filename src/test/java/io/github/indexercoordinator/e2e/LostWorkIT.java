@@ -143,8 +143,8 @@ final class LostWorkIT extends InstalledFleetSite {
 
         fleet.run("export", "first");
 
-        fleet.awaitNotifications(1, "opened killed-children export: export left child processes running on web1");
-        assertThat(fleet.problems()).containsExactly("killed-children export");
+        fleet.awaitNotifications(1, "opened failing export: export failed on web1: killed child processes (sleep)");
+        assertThat(fleet.problems()).containsExactly("failing export");
         Files.createFile(fleet.file("fixed"));
         fleet.run("export", "second");
         pollSlowly("a clean run ends the problem", () -> fleet.problems().isEmpty());

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.guard;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,6 +38,15 @@ final class RelayedGuardTest {
         assertFalse(guard.ended().isComplete());
         guard.onLine("empty 143 ended");
         assertEquals(new GuardedProcess.Ending(143, false), guard.ended().result());
+    }
+
+    @Test
+    void namesOfKilledProgramsAreLimitedAndStayPlainText() {
+        guard.onLine("killed curl \u001b[2J<b> 0123456789abcdefgh d e f g h i");
+        guard.onLine("empty 0 children");
+
+        assertThat(guard.ended().result().killedPrograms())
+                .containsExactly("curl", "__2J_b_", "0123456789abcde", "d", "e", "f", "g", "h");
     }
 
     @Test

@@ -579,7 +579,7 @@ final class DecisionTest {
         LockObservation free = observation(false, false, NOW, RECEIVED_AT);
         RunInfo deployment = RunInfo.exec("web1", RunKind.DEPLOYMENT).withStart(1);
         Ledger first = Decision.exec(Ledger.NONE, free, deployment, "first").ledger();
-        Ledger failed = first.ended(first.last().execFailed(1, 2), false);
+        Ledger failed = first.ended(first.last().execFailed("exit code 1", 2), false);
 
         assertThat(Decision.exec(failed, free, deployment, "second").ledger().fields())
                 .containsKey("failure");

@@ -44,7 +44,7 @@ final class LockOperationsTest {
         store.running(
                 "price",
                 token,
-                LedgerJson.of(held.ended(held.last().execFailed(137, 900), /* completed= */ false)),
+                LedgerJson.of(held.ended(held.last().execFailed("exit code 137", 900), /* completed= */ false)),
                 Duration.ofSeconds(10));
         LockOperations single = new LockOperations(
                 new LockStores(List.of(new LockStores.Member(store, false, Duration.ofSeconds(1))), 1));

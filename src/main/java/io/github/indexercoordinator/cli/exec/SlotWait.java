@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,6 +39,7 @@ public final class SlotWait {
     private final CommandLoop loop;
     private final BootClock clock;
     private final ExecMessages messages;
+    private final Set<String> callingRuns;
     private final Consumer<String> hints;
     private final Consumer<String> errors;
     private String lastReason = "";
@@ -62,13 +64,20 @@ public final class SlotWait {
     /**
      * Creates the wait for one call.
      *
+     * @param callingRuns see {@link CallingRuns}
      * @param hints receives the messages that {@code -q} suppresses
      */
     public SlotWait(
-            CommandLoop loop, BootClock clock, ExecMessages messages, Consumer<String> hints, Consumer<String> errors) {
+            CommandLoop loop,
+            BootClock clock,
+            ExecMessages messages,
+            Set<String> callingRuns,
+            Consumer<String> hints,
+            Consumer<String> errors) {
         this.loop = loop;
         this.clock = clock;
         this.messages = messages;
+        this.callingRuns = callingRuns;
         this.hints = hints;
         this.errors = errors;
     }
@@ -153,6 +162,9 @@ public final class SlotWait {
             return OptionalInt.empty();
         }
         if (result instanceof Result.SlotRefused refused) {
+            if (refused.isBlockedBy(callingRuns)) {
+                throw new CommandFailure(ExitCode.USAGE, messages.nestedSlot());
+            }
             String reason = messages.slotRefused(refused);
             if (refused.kind() == Decision.Kind.WAITS) {
                 hasConnected = true;

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.guard.CommandStartException;
 import io.github.indexercoordinator.guard.GuardTerm;
 import io.github.indexercoordinator.guard.GuardedProcess;
 import io.github.indexercoordinator.indexer.ExecMessages;
+import io.github.indexercoordinator.indexer.KilledWork;
 import io.github.indexercoordinator.indexer.LockTarget;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.time.BootClock;
@@ -133,6 +134,9 @@ public record SocketExec(
         GuardedProcess.Ending ending = process.ended()
                 .recover(unproven -> Future.failedFuture(ExecSession.failure(unproven)))
                 .await();
+        if (!ending.killedPrograms().isEmpty()) {
+            node.send("killed " + String.join(" ", ending.killedPrograms()));
+        }
         node.send("empty " + ending.exitCode() + (ending.byItself() ? "" : " ended")
                 + (ending.killedChildren() ? " children" : ""));
         boolean stored = awaitRelease(node);
@@ -148,7 +152,8 @@ public record SocketExec(
         if (!stored) {
             alarms.accept(messages().resultNotStored());
         }
-        return ending.exitCode();
+        List<Integer> successCodes = names.size() == 1 ? target.successCodes() : List.of(0);
+        return KilledWork.exitCode(ending, successCodes, target.waitForChildren());
     }
 
     /** Returns true when the command has ended, and false as soon as the lease is lost. */

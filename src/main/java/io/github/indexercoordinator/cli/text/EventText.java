@@ -17,6 +17,7 @@ import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.RunText;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.indexer.KilledWork;
 import io.github.indexercoordinator.indexer.RunResult;
 import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.monitor.history.RunHistory.RecordedRun;
@@ -133,7 +134,8 @@ public final class EventText {
     }
 
     public static String remarks(Released end) {
-        return (end.killedChildren() ? "; leftover child processes were killed" : "")
+        boolean detailNamesKill = end.detail().filter(KilledWork::isMentionedIn).isPresent();
+        return (end.killedChildren() && !detailNamesKill ? "; leftover child processes were killed" : "")
                 + end.retryIn()
                         .map(delay -> "; retry after " + TimeText.fine(delay))
                         .orElse("")

@@ -11,6 +11,7 @@ import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.event.EventReader;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.indexer.KilledWork;
 import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -229,6 +230,8 @@ public final class NodeMetrics implements EventPublisher, TriggerRouter.Observer
         runTimer(released.indexerId(), released.outcome()).record(released.duration());
         released.detail()
                 .filter(detail -> !released.outcome().deferred())
+                // The names of the killed programs would make the number of series unlimited.
+                .map(detail -> KilledWork.isMentionedIn(detail) ? "killed-children" : detail)
                 .ifPresent(detail -> counter(
                                 "indexer.run.failed",
                                 "Failed runs with a known cause",

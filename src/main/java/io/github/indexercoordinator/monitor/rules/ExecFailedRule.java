@@ -58,7 +58,7 @@ final class ExecFailedRule implements HealthRule {
                         SUBJECT,
                         "The deployment (exec --all) " + what + " on " + failure.node()
                                 + FailingRule.execResult(failure.reason(), failure.duration()),
-                        "Check the caller's log on " + failure.node()
+                        FailingRule.adviceOnKilledWork(failure.reason()) + "Check the caller's log on " + failure.node()
                                 + " and deploy again. To stop jobs from running meanwhile:"
                                 + " indexer-coordinator pause --all --keep-longer --for 4h --reason 'failed deployment'."
                                 + " A pause drops triggers, so end it after the deployment:"

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.NodeProfile;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.indexer.ExecMessages;
+import io.github.indexercoordinator.indexer.KilledWork;
 import io.github.indexercoordinator.lock.AtMostOnce;
 import io.github.indexercoordinator.lock.CapturedFailure;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -130,11 +131,24 @@ final class FailingRule implements HealthRule {
                         kind(),
                         job.name(),
                         summary,
-                        remedy(job, failures.node(), failures.runId(), fleet, OutputAdvice.whyMissing(job, fleet)))
+                        adviceOnKilledWork(failures.error().text())
+                                + remedy(
+                                        job,
+                                        failures.node(),
+                                        failures.runId(),
+                                        fleet,
+                                        OutputAdvice.whyMissing(job, fleet)))
                 .withSince(Instant.ofEpochMilli(failures.sinceMillis()))
                 .withOutput(capturedError(job, failures.runId()).orElse(error))
                 .withRun(failures.runId())
                 .withFailures(count);
+    }
+
+    /** A sentence to put before a remedy. Empty unless the error names killed child processes. */
+    static String adviceOnKilledWork(String error) {
+        return KilledWork.isMentionedIn(error)
+                ? "Make the command wait for its background work, or raise waitForChildren. "
+                : "";
     }
 
     /** The exit code and duration of the job's last run, if that was a failed {@code exec} on the given node. */

@@ -7,7 +7,7 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 
-/** Reports a run whose child processes were killed because they were still running after {@code waitForChildren}. */
+/** Reports a run that did not fail although its child processes were killed, as with {@code waitForChildren: 0s}. */
 final class KilledChildrenRule extends JobRule {
     @Override
     public ProblemKind kind() {
@@ -17,10 +17,11 @@ final class KilledChildrenRule extends JobRule {
     @Override
     void check(JobStatus job, FleetSnapshot fleet, Findings findings) {
         KilledChildren.in(job.lock().ledger()).ifPresent(run -> {
+            String programs = run.programs().isEmpty() ? "" : " (" + String.join(", ", run.programs()) + ")";
             Problem problem = Problem.warning(
                             kind(),
                             job.name(),
-                            job.name() + " left child processes running on " + run.node()
+                            job.name() + " left child processes" + programs + " running on " + run.node()
                                     + ", and they were killed after waitForChildren ("
                                     + TimeText.of(job.settings().policy().waitForChildren()) + ")",
                             "Check what run " + run.runId()

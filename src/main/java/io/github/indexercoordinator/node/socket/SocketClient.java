@@ -52,6 +52,7 @@ final class SocketClient {
     private String program;
     private String errorKind = "none";
     private String lifeline = "";
+    private List<String> callingRuns = List.of();
     private @Nullable ClientLock lock;
     private @Nullable RelayedCommand command;
     private boolean disconnected;
@@ -137,6 +138,10 @@ final class SocketClient {
                 }
                 case "exec" -> exec(List.of(rest.split("\\s+")), Optional.empty());
                 case "resume" -> resume(List.of(rest.split("\\s+")));
+                case "calling-runs" -> {
+                    callingRuns = List.of(rest.split("\\s+"));
+                    yield Future.succeededFuture(OK);
+                }
                 case "slot" -> slot(List.of(rest.split("\\s+")));
                 case "resume-slot" -> resumeSlot(List.of(rest.split("\\s+")));
                 case "trigger" -> trigger(List.of(rest.split("\\s+")));
@@ -208,7 +213,7 @@ final class SocketClient {
                 .map(lines -> OK + " " + String.join("\t", lines));
     }
 
-    /** Replies when the command has exited. Until then, the connection carries the guard's lines. */
+    /** Replies with the exit code of {@code exec} when the command has exited. Until then, the connection carries the guard's lines. */
     private Future<String> exec(List<String> names, Optional<String> resumed) {
         return relay(locks.exec(names, resumed, this::send), SocketClient::refused);
     }
@@ -217,7 +222,8 @@ final class SocketClient {
         command = requested;
         return requested
                 .result()
-                .map(result -> result instanceof Result.Ended ? OK : refusal.apply(result))
+                .map(result ->
+                        result instanceof Result.Ended ended ? OK + " " + ended.exitCode() : refusal.apply(result))
                 .onComplete(over -> command = null);
     }
 
@@ -258,6 +264,9 @@ final class SocketClient {
 
     private String slotRefused(Result why, ExecMessages messages) {
         if (why instanceof Result.SlotRefused refused) {
+            if (refused.isBlockedBy(callingRuns)) {
+                return "nested " + messages.nestedSlot();
+            }
             String verdict =
                     switch (refused.kind()) {
                         case WAITS -> "wait";

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,25 @@ class NodeMetricsTest {
         assertScraped("indexer_lock_lost_total{cause=\"stores-silent\",indexer=\"price\"} 1.0");
         assertScraped("indexer_run_seconds_count{indexer=\"price\",outcome=\"failed\"} 1");
         assertScraped("indexer_run_seconds_sum{indexer=\"price\",outcome=\"failed\"} 1.2");
+    }
+
+    @Test
+    void namesOfKilledProgramsAreNoLabel() {
+        CoordinatorEvent.Released sample = SampleEvents.released();
+
+        publish(new CoordinatorEvent.Released(
+                sample.indexerId(),
+                sample.at(),
+                sample.run(),
+                sample.outcome(),
+                Optional.of("killed child processes (curl)"),
+                List.of(),
+                Optional.of(0),
+                sample.duration(),
+                sample.held(),
+                Optional.empty()));
+
+        assertScraped("indexer_run_failed_total{detail=\"killed-children\",indexer=\"price\"} 1.0");
     }
 
     @Test

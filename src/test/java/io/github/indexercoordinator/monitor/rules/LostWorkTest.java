@@ -13,6 +13,7 @@ import io.github.indexercoordinator.testing.VirtualFleet;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -54,7 +55,7 @@ final class LostWorkTest {
     void killedChildrenAreReportedAlthoughTheNextRunIsClean() throws Exception {
         assertEventOutlastsProblem(
                 "killed-children",
-                ledger -> KilledChildren.record(ledger, ledger.last()),
+                ledger -> KilledChildren.record(ledger, ledger.last(), List.of("sleep")),
                 ledger -> KilledChildren.clear(ledger, ledger.last()));
     }
 

@@ -105,7 +105,7 @@ final class LeasedWorkContractIT extends LocalSocketSite {
             String messages = kind == HolderKind.JOB
                     ? node.out() + node.err()
                     : new String(caller.getErrorStream().readAllBytes(), UTF_8);
-            assertThat(messages).containsOnlyOnce("killed child processes");
+            assertThat(messages).containsOnlyOnce("killed child processes that outlived the command (mariadb)");
 
             if (kind != HolderKind.JOB) {
                 Process terminated = begin(kind, client);
