@@ -30,10 +30,12 @@ final class LockRound {
     /** For each store that has set the locks, its reply. */
     private final Map<LockStore, View> locked = new LinkedHashMap<>();
 
-    private final Set<LockStore> failed = new HashSet<>();
+    private final Set<LockStore> failed;
 
-    LockRound(Race.Context race) {
+    /** @param unwritable the stores that count as failed from the start */
+    LockRound(Race.Context race, Set<LockStore> unwritable) {
         this.race = race;
+        failed = new HashSet<>(unwritable);
     }
 
     /**

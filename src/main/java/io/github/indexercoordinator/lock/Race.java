@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -104,8 +105,8 @@ public final class Race {
     public Future<RaceOutcome> run(Supplier<List<TriggerRequest>> triggers, BooleanSupplier ownRunActive) {
         mayHoldPartialLocks = true;
         return attemptWithoutRead(triggers, ownRunActive)
-                .compose(outcome ->
-                        outcome.map(Future::succeededFuture).orElseGet(() -> attempt(triggers, ownRunActive, 0)))
+                .compose(outcome -> outcome.map(Future::succeededFuture)
+                        .orElseGet(() -> attempt(triggers, ownRunActive, 0, Set.of())))
                 .map(outcome -> {
                     mayHoldPartialLocks =
                             outcome instanceof RaceOutcome.Unavailable || outcome instanceof RaceOutcome.Recovering;
@@ -139,20 +140,24 @@ public final class Race {
             return Attempt.retry();
         }
         List<TriggerRequest> waiting = triggers.get();
-        Attempt predicted = new Attempt(context, Basis.PREDICTION, waiting, ownRunActive, now);
+        Attempt predicted = new Attempt(context, Basis.PREDICTION, waiting, ownRunActive, now, Set.of());
         return predicted.run(Map.of(store, prediction.get())).compose(outcome -> {
             Optional<View> conflict = predicted.conflict();
             return outcome.isEmpty() && conflict.isPresent()
-                    ? new Attempt(context, Basis.READ, waiting, ownRunActive, now).run(Map.of(store, conflict.get()))
+                    ? new Attempt(context, Basis.READ, waiting, ownRunActive, now, Set.of())
+                            .run(Map.of(store, conflict.get()))
                     : Future.succeededFuture(outcome);
         });
     }
 
     private Future<RaceOutcome> attempt(
-            Supplier<List<TriggerRequest>> triggers, BooleanSupplier ownRunActive, int number) {
+            Supplier<List<TriggerRequest>> triggers,
+            BooleanSupplier ownRunActive,
+            int number,
+            Set<LockStore> unwritable) {
         Basis basis = number < MAX_REREADS ? Basis.READ : Basis.READ_AFTER_WAITING;
         Duration readAt = context.clock().now();
-        Attempt attempt = new Attempt(context, basis, triggers.get(), ownRunActive, readAt);
+        Attempt attempt = new Attempt(context, basis, triggers.get(), ownRunActive, readAt, unwritable);
         return new LapsedLocks(stores, terms.ttl(), context.clock())
                 .read(terms.observed())
                 .compose(views -> {
@@ -170,7 +175,8 @@ public final class Race {
                     }
                     Promise<Void> due = Promise.promise();
                     timers.after(backoff(number), due::complete);
-                    return due.future().compose(now -> attempt(triggers, ownRunActive, number + 1));
+                    return due.future()
+                            .compose(now -> attempt(triggers, ownRunActive, number + 1, attempt.unwritable()));
                 });
     }
 
@@ -211,7 +217,7 @@ public final class Race {
         context.claim().setInUse(false);
         // An attempt that sees an active run cannot be granted, and every other decision frees the token's locks.
         return Future.succeededFuture()
-                .compose(now -> attempt(List::of, () -> true, 0))
+                .compose(now -> attempt(List::of, () -> true, 0, Set.of()))
                 .otherwiseEmpty()
                 .mapEmpty();
     }

@@ -57,6 +57,7 @@ final class WriteRound {
     private final Set<LockStore> publishedIn = new HashSet<>();
 
     private @Nullable View conflict;
+    private boolean missedGrantor;
 
     /** @param writable the stores that were read and have not failed since, in the order of writing */
     WriteRound(Race.Context race, Reading reading, Answer answer, List<LockStore> writable) {
@@ -142,6 +143,7 @@ final class WriteRound {
     }
 
     private Result withoutReplyFrom(LockStore store) {
+        missedGrantor |= !answer.granted() && stores.grantor().equals(Optional.of(store));
         if (stores.required(store)) {
             return Result.UNAVAILABLE;
         }
@@ -194,6 +196,11 @@ final class WriteRound {
     /** Each store's ledger, as far as the replies show. */
     Map<LockStore, Copy> copies() {
         return copies;
+    }
+
+    /** Whether the store that grants the locks did not reply to a decision that starts no run. */
+    boolean missedGrantor() {
+        return missedGrantor;
     }
 
     Set<LockStore> applied() {
