@@ -26,12 +26,14 @@ public enum Exemption {
     STATE_FORGOTTEN_BY_ALL(5, "guarantees", "A store loses data that no running node knows"),
     CALL_SKIPPED_AFTER_LOST_RELEASE(0.5, "guarantees", "a finished run whose release was lost"),
 
+    CRASH_BEFORE_THE_COMMAND(0.5, "jobs", "its node died between taking the lock and starting the command"),
     PROBLEM_MISSING_AFTER_DATA_LOSS(1, "guarantees", "started node can withdraw a problem early"),
     FALSE_PROBLEM_AFTER_DATA_LOSS(1, "guarantees", "briefly report a false `interrupted`, `exec-failed` or `overdue`"),
     MISSED_RUN_UNREPORTED_IN_OUTAGE(1, "guarantees", "`missed-run` problem can be missing"),
     EXEC_RESULT_ONLY_FOR_CALLER(1, "guarantees", "An `exec` ends during a long outage"),
     RESULT_STORED_AFTER_REPORT(1, "guarantees", "It is withdrawn or confirmed"),
     CHANGE_IN_UNREACHABLE_STORE(4, "guarantees", "It can miss a pause, cancellation, silence, clean stop"),
+    RESULT_REPLACED_BY_CANCEL(0.5, "guarantees", "`cancel` can replace a result that only the missing store has"),
     CHANGE_IN_MINORITY(2, "commands", "exit 69 unless a majority has stored the change");
 
     /** The page in {@code docs/reference}, without its extension. */

@@ -208,7 +208,9 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
         }
         // A failure disappears either through a later success, or because the stores have lost it.
         if (ended.is(ProblemKind.FAILING)) {
-            return recoveredOrExpired(job.runs().endedAtMillis() > sinceMillis(ended));
+            boolean wasCancelled = job.lastRun().outcome().equals(RunOutcome.REVOKED);
+            return recoveredOrExpired(
+                    wasCancelled ? hasSucceededSince(ended, job) : job.runs().endedAtMillis() > sinceMillis(ended));
         }
         return recoveredOrRemoved(hasSucceededSince(ended, job));
     }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 
 /**
  * One operating system process: a node from its start to its exit, or a CLI command. It provides clocks, timers and
@@ -113,8 +114,15 @@ final class Host implements Timers {
     }
 
     String newToken() {
-        long number = 1_000_000_000_000_000L + pid * 10_000L + tokens++;
-        return name + ":" + pid + ":" + number;
+        return name + ":" + pid + ":" + runNumber(tokens++);
+    }
+
+    boolean hasIssued(String runId) {
+        return LongStream.range(0, tokens).anyMatch(token -> runId.equals(String.valueOf(runNumber(token))));
+    }
+
+    private long runNumber(long token) {
+        return 1_000_000_000_000_000L + pid * 10_000L + token;
     }
 
     void noteRead(String job, String store) {

@@ -113,12 +113,22 @@ final class PauseCheck {
         return IN_FLIGHT + (heldUp ? Connection.TIMEOUT : 0);
     }
 
+    /** The loss of an order in Redis before the node had read it, if that node cannot reach MySQL's copy. */
+    private Optional<Store.DataLoss> onlyInMysql(String job, Order order, Host node) {
+        return facts.stores.grantor().filter(mysql -> !mysql.isReadableFrom(node.machine)).stream()
+                .flatMap(mysql -> facts.stores.losses().stream())
+                .filter(loss -> loss.erased(order.at(), order.at() + Facts.WRITE_TIME))
+                .filter(loss -> !node.readBetween(job, order.at(), loss.at(), order.missedBy()))
+                .findFirst();
+    }
+
     private void violated(String what, String job, Order order, Host node) {
         Optional<Store.DataLoss> unread = facts.lossOf(order.at())
                 .filter(loss -> !node.readBetween(job, order.at(), loss.at(), order.missedBy()));
         if (!facts.exempts(Exemption.CHANGE_IN_MINORITY, job, unconfirmedOrder(job))
                 && !facts.exempts(Exemption.STATE_FORGOTTEN_BY_ALL, "order for " + job, unread)
-                && !facts.exempts(Exemption.CHANGE_IN_UNREACHABLE_STORE, job, hiddenOrder(job, node))) {
+                && !facts.exempts(Exemption.CHANGE_IN_UNREACHABLE_STORE, job, hiddenOrder(job, node))
+                && !facts.exempts(Exemption.CHANGE_IN_UNREACHABLE_STORE, job, onlyInMysql(job, order, node))) {
             facts.fault(what, job + " on " + node.name);
         }
     }

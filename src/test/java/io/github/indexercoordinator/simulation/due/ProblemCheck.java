@@ -9,6 +9,7 @@ import io.github.indexercoordinator.lock.OwnerToken;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.notify.RecordingNotifier;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
+import io.github.indexercoordinator.monitor.rules.Resolution;
 import io.github.indexercoordinator.simulation.Exemption;
 import io.github.indexercoordinator.simulation.World;
 import java.time.Duration;
@@ -165,10 +166,30 @@ final class ProblemCheck {
             boolean unseen = !everShown.contains(new Sighting(sender, key));
             Optional<Store.DataLoss> loss =
                     facts.stores.lossOf(since, world.now()).filter(any -> unseen && !hasEvidence(key, since));
-            if (!facts.exempts(Exemption.PROBLEM_MISSING_AFTER_DATA_LOSS, key, loss)) {
+            boolean claimsRecovery = message.resolution().equals(Optional.of(Resolution.RECOVERED));
+            Optional<String> cancel =
+                    failureHiddenFromCancel(key).filter(any -> !claimsRecovery && !hasEvidence(key, since));
+            if (!facts.exempts(Exemption.PROBLEM_MISSING_AFTER_DATA_LOSS, key, loss)
+                    && !facts.exempts(Exemption.RESULT_REPLACED_BY_CANCEL, key, cancel)) {
                 checkRecovery(sender, key, since, "was sent as resolved");
             }
         }
+    }
+
+    /** Why {@code cancel} took a failed run for a running one: its result was only in a store that was down by then. */
+    private Optional<String> failureHiddenFromCancel(Problem.Key key) {
+        Long cancelledAt = lastCancel.get(key.subject());
+        if (cancelledAt == null || !key.kind().equals("failing")) {
+            return Optional.empty();
+        }
+        return facts.works.stream()
+                .filter(work -> work.countsFor(key.subject()) && work.outcome == Work.Outcome.FAILED)
+                .filter(work -> work.endedAt < cancelledAt)
+                .flatMap(work -> facts.stores.unusable(work.endedAt, work.endedAt + Facts.WRITE_TIME).stream())
+                .flatMap(missed ->
+                        facts.stores.unusable(cancelledAt, cancelledAt).filter(down -> down != missed).stream())
+                .map(down -> "only " + down + " had the result, and was down for the cancel")
+                .findFirst();
     }
 
     /** An outage of a MySQL that grants the locks is the only fault of a healthy history, and only delays runs. */
@@ -210,15 +231,20 @@ final class ProblemCheck {
     }
 
     /**
-     * Checks only that the named run has started. A node cannot distinguish an interrupted run from a run whose process
-     * died just after the grant or could not store the result.
+     * Checks only that the named run has started, because a node cannot distinguish an interrupted run from one that
+     * could not store its result.
      */
     private void checkInterrupted(Problem problem) {
         Optional<Work> named = facts.works.stream()
                 .filter(work ->
                         OwnerToken.runId(work.token).equals(problem.notes().runId()))
                 .findFirst();
-        if (named.isEmpty()) {
+        Optional<String> crash = facts.nodeHosts.stream()
+                .filter(host -> !host.isAlive() && !facts.cleanStops.contains(host))
+                .filter(host -> host.hasIssued(problem.notes().runId()))
+                .map(host -> host.name + " crashed with this grant")
+                .findFirst();
+        if (named.isEmpty() && !facts.exempts(Exemption.CRASH_BEFORE_THE_COMMAND, problem.summary(), crash)) {
             facts.fault("interrupted names a run that never started", problem.summary());
         }
     }

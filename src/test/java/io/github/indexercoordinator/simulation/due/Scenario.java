@@ -135,7 +135,7 @@ public final class Scenario {
             add(restart, at + dice.upTo(length / 2), anyMachine(), dice.upTo(length / 2));
         }
         if (dice.chance(0.2)) {
-            faults.loseData(at + dice.upTo(length));
+            faults.loseData(Math.min(at + dice.upTo(length), LENGTH));
         }
     }
 
