@@ -218,6 +218,7 @@ defaults:
   # Notify after this many consecutive failures. auto: the value of notify.failures.
   #failures: auto
   # With bash, a shell line fails if any of its steps fails. With sh, only the last step counts.
+  # If it is not set, a pipeline runs under bash, and any other line that can hide a failure is an error.
   #shell: sh
   # With false, schedules and triggers start no run.
   #enabled: true

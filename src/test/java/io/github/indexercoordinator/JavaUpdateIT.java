@@ -112,6 +112,7 @@ final class JavaUpdateIT {
                 jobs:
                   feed:
                     command: test ! -e running || exit 42; touch running; until test -e updated; do sleep 0.1; done
+                    shell: sh
                     directory: %s
                     schedule: '@every 5s'
                 """.formatted(receiver.getAddress().getPort(), folder));

@@ -42,6 +42,10 @@ public final class ConfigurationYaml {
             if (isDecidedPerJob(path)) {
                 continue;
             }
+            if (path.equals(Schema.SHELL.inDefaults().path())
+                    && !configuration.settings().isGiven(Schema.SHELL.inDefaults())) {
+                continue; // Unset does not mean sh. Each job shows its effective value.
+            }
             if (path.equals(Schema.REDIS_URIS.path())
                     && configuration.redis().uris().isEmpty()) {
                 continue; // An empty list would be invalid in a file.

@@ -1,15 +1,21 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.command.ShellLine;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Lists the secrets in a configuration. A new setting that holds a secret must be added here. */
 final class ConfiguredSecrets {
     private static final Pattern URL_WITH_PATH = Pattern.compile("https?://[^\\s'\"/?]+[/?][^\\s'\"]+");
+
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{(\\w++)(?::-([^${}]*+))?}");
 
     private ConfiguredSecrets() {}
 
@@ -32,9 +38,15 @@ final class ConfiguredSecrets {
         configuration.mysql().ifPresent(mysql -> secrets.add(passwordIn(mysql.uri())));
         configuration.notifications().targets().forEach(target -> secrets.addAll(of(target)));
         configuration.settings().references().forEach(reference -> secrets.addAll(reference.secrets()));
+        Map<String, String> inherited = new HashMap<>();
+        configuration.settings().references().stream()
+                .filter(reference -> reference.role() == Substitution.Role.LEFT_TO_SHELL)
+                .forEach(reference ->
+                        inherited.put(reference.name(), reference.value().value()));
         for (IndexerSettings job : configuration.indexers().values()) {
             secrets.addAll(ofUrl(job.policy().ping()));
             secrets.addAll(SecretRules.inCommand(job.command()));
+            secrets.addAll(inExpandedLine(job, inherited));
             job.environment().forEach((name, value) -> secrets.addAll(SecretRules.inVariable(name, value)));
         }
         for (EffectiveSettings.Setting setting :
@@ -44,6 +56,17 @@ final class ConfiguredSecrets {
             }
         }
         return secrets;
+    }
+
+    /** The values that are secret because of their place in a shell line, as in {@code mysql -p"${DB}"}. */
+    private static List<String> inExpandedLine(IndexerSettings job, Map<String, String> inherited) {
+        String line = ShellLine.in(job.command()).orElse("");
+        String expanded = REFERENCE.matcher(line).replaceAll(found -> {
+            String value = job.environment().getOrDefault(found.group(1), inherited.getOrDefault(found.group(1), ""));
+            String fallback = found.group(2) == null ? found.group() : found.group(2);
+            return Matcher.quoteReplacement(value.isEmpty() ? fallback : value);
+        });
+        return expanded.equals(line) ? List.of() : SecretRules.inCommand(List.of(expanded));
     }
 
     private static List<String> of(NotifySettings.Target target) {

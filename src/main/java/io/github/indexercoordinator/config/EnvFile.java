@@ -2,6 +2,7 @@ package io.github.indexercoordinator.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.indexercoordinator.config.host.CallerLocale;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.FileContent;
 import io.github.indexercoordinator.config.yaml.InvalidValueException;
@@ -86,6 +87,23 @@ public final class EnvFile {
             }
         }
         return new Content(variables, warnings);
+    }
+
+    /**
+     * Checks that each {@code ${NAME}} in the job's shell line has a value, now that its env files have been read.
+     *
+     * @param inherited the node's variables, which those of the files override
+     */
+    public static void checkRequired(IndexerSettings job, Content files, Map<String, String> inherited)
+            throws IOException {
+        for (String name : job.policy().requiredVariables()) {
+            String ofNode = CallerLocale.inheritedValue(inherited, name).orElse("");
+            if (files.variables().getOrDefault(name, ofNode).isBlank()) {
+                throw new IOException(String.join(", ", job.policy().envFiles()) + ": the command needs ${" + name
+                        + "}, which is not set or empty; give it a value, or write ${" + name
+                        + ":-} if it may be empty");
+            }
+        }
     }
 
     /**

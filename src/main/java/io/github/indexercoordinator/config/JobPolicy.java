@@ -28,6 +28,7 @@ import java.util.Optional;
  *     {@code maskFile} is not set
  * @param warnOnOutput whether the output of a successful command opens a problem
  * @param failures the number of consecutive failures after which the job is reported; empty for that of {@code notify}
+ * @param requiredVariables the variables that the shell line needs, and that an env file may supply or clear
  */
 public record JobPolicy(
         Duration waitForChildren,
@@ -47,7 +48,8 @@ public record JobPolicy(
         boolean earlyTakeover,
         Optional<List<String>> maskFiles,
         boolean warnOnOutput,
-        Optional<Integer> failures) {
+        Optional<Integer> failures,
+        List<String> requiredVariables) {
     /** The policy of a job that sets none of these keys. */
     public static final JobPolicy DEFAULT = new JobPolicy(
             Duration.ofSeconds(5),
@@ -67,5 +69,6 @@ public record JobPolicy(
             /* earlyTakeover= */ false,
             Optional.empty(),
             /* warnOnOutput= */ false,
-            Optional.empty());
+            Optional.empty(),
+            List.of());
 }

@@ -7,7 +7,12 @@ import java.util.Optional;
 
 /** Reads each job's {@link JobPolicy}. */
 record JobPolicyReader(Values values, InterruptDefault interrupts) {
-    JobPolicy read(String id, List<String> command, ZoneId zone, boolean inheritedEarlyTakeover) {
+    JobPolicy read(
+            String id,
+            List<String> command,
+            ZoneId zone,
+            boolean inheritedEarlyTakeover,
+            List<String> requiredVariables) {
         // A job named in defaults.after does not inherit that setting, because it would depend on itself.
         List<String> defaultAfter = values.inherited(Schema.AFTER);
         List<String> inheritedAfter = defaultAfter.contains(id) ? List.of() : defaultAfter;
@@ -42,7 +47,8 @@ record JobPolicyReader(Values values, InterruptDefault interrupts) {
                 Optional.of(values.of(id, Schema.MASK_FILE))
                         .filter(files -> values.has(values.origin(id, Schema.MASK_FILE))),
                 values.of(id, Schema.WARN_ON_OUTPUT),
-                values.of(id, Schema.FAILURES));
+                values.of(id, Schema.FAILURES),
+                requiredVariables);
     }
 
     private static Optional<Duration> unlessZero(Duration duration) {

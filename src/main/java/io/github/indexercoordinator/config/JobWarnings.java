@@ -24,6 +24,9 @@ record JobWarnings(Values values, Substitution substitution, String node) {
     private static final Pattern ASSIGNMENT = Pattern.compile(
             "(?<![\\w-])\\w++(?=\\+?=)|\\b(for|select|getopts)\\s+(\\S*:\\S*\\s+)?\\w+|\\b(read|local)\\s[^;|&\\n<$]*+");
 
+    private static final String HIDDEN_BY_SUCCESS_CODES =
+            "A failure with exit code 1 stays hidden until you remove 1 from successCodes";
+
     void check(IndexerSettings job) {
         job.schedules()
                 .forEach(schedule -> schedule.differencesFromCron()
@@ -94,26 +97,21 @@ record JobWarnings(Values values, Substitution substitution, String node) {
         Set<String> assigned = assignedIn(String.join(" ", job.command()));
         for (Substitution.Reference reference : substitution.referencesIn(path)) {
             String name = reference.name();
-            if (job.environment().containsKey(name)
-                    || SET_AT_RUN_TIME.matcher(name).matches()
-                    || assigned.contains(name)) {
+            if (reference.role() != Substitution.Role.LEFT_TO_SHELL
+                    && (job.environment().containsKey(name)
+                            || SET_AT_RUN_TIME.matcher(name).matches()
+                            || assigned.contains(name))) {
                 values.warn(
                         path,
                         "${" + name + "} is replaced when the file is loaded, which hides the job's own variable;"
                                 + " write $${" + name + "} to leave it to the shell");
-            } else if (values.isShellLine(path)) {
-                values.warn(
-                        path,
-                        "${" + name + "} is replaced when the file is loaded, so the shell runs its value as code;"
-                                + " to pass it as one argument, write \"$" + name + "\" or \"$${" + name
-                                + ":-DEFAULT}\""
-                                + " outside the shell's single quotes");
             }
         }
     }
 
     private void checkShell(IndexerSettings job, String path) {
-        Shell shell = values.of(job.id(), Schema.SHELL);
+        boolean isChosen = values.has(values.origin(job.id(), Schema.SHELL));
+        Shell shell = isChosen ? values.of(job.id(), Schema.SHELL) : Shell.SH;
         values.checkLine(path, shell);
         if (ShellLine.in(job.command()).filter(ShellLine::isUnclosed).isPresent() && !values.hasCorrection(path)) {
             values.warn(
@@ -127,14 +125,18 @@ record JobWarnings(Values values, Substitution substitution, String node) {
         CommandWarnings checks = new CommandWarnings(job.policy().successCodes(), defaultChildWait, Types::quote);
         checks.of(job.command()).forEach(warning -> values.warn(path, warning));
         CurlCalls.warning(job.command()).ifPresent(warning -> values.warn(path, warning));
-        if (shell == Shell.BASH || !values.has(values.origin(job.id(), Schema.SHELL))) {
-            String caveat = job.policy().successCodes().contains(1)
-                    ? ". A failure with exit code 1 stays hidden until you remove 1 from successCodes"
-                    : "";
+        boolean acceptsOne = job.policy().successCodes().contains(1);
+        if (shell == Shell.BASH || (!isChosen && !values.isShellLine(path))) {
+            String caveat = acceptsOne ? ". " + HIDDEN_BY_SUCCESS_CODES : "";
             checks.hiddenFailure(job.command())
                     .ifPresent(warning -> values.warn(
                             path,
                             warning + caveat + (shell == Shell.SH ? ". To keep it as it is, write shell: sh" : "")));
+        } else if (!isChosen && acceptsOne && !ShellLine.usesPosixShell(job.command())) {
+            values.warn(
+                    path,
+                    "runs under Bash, so that a failure in its pipe fails the run. " + HIDDEN_BY_SUCCESS_CODES
+                            + ". To accept that, write shell: bash");
         }
     }
 

@@ -3,8 +3,8 @@ package io.github.indexercoordinator.config;
 import java.util.regex.Pattern;
 
 /**
- * Why the configuration is loaded. A reference to an unset environment variable ({@code ${NAME}}) is an error in the
- * keys that the purpose needs, and a warning in the others.
+ * Why the configuration is loaded. An unset or empty environment variable, or a shell line that a node would refuse,
+ * is an error in the keys that the purpose needs, and a warning in the others.
  */
 public enum Purpose {
     /** Running a node. All keys are needed. */

@@ -24,7 +24,8 @@ public record Warning(Kind kind, String path, String message, String correction)
         INDEXERS_NOT_LISTED,
         NO_DATABASE,
         COMPUTED_DATABASE,
-        UNSET_VARIABLE,
+        /** An error for a node, in a key that this command does not need. */
+        UNUSABLE_VALUE,
         MISSING_HANDLER,
         OTHER
     }

@@ -28,6 +28,30 @@ final class ReleasedConfigurationTest {
                 .isEqualTo(hash);
     }
 
+    /** The commands and the hash are those that {@code config show} and {@code config check} of 1.2.0 print. */
+    @Test
+    void upgradeStepsForShellLinesKeepTheCommandsAndTheHash() throws Exception {
+        Configuration configuration = TestStores.configuration("""
+            namespace: "${SHOP:-}"
+            redis: { topology: none }
+            defaults: { onInterrupt: repeat }
+            jobs:
+              dump: { command: 'dump | gzip', shell: sh }
+              strict: { command: 'dump | gzip', shell: bash }
+              import: { command: 'on; import; off', shell: sh }
+              clean: { command: 'clean "$${DIR:?}" "$${MODE:-dry}"' }
+            """);
+
+        assertThat(configuration.indexers().values())
+                .map(job -> String.join(" ", job.command()))
+                .containsExactly(
+                        "/bin/sh -c dump | gzip",
+                        "/bin/bash -eo pipefail -c dump | gzip",
+                        "/bin/sh -c on; import; off",
+                        "/bin/sh -c clean \"${DIR:?}\" \"${MODE:-dry}\"");
+        assertThat(configuration.hash()).isEqualTo("b5ae6f07");
+    }
+
     @Test
     void diskHistoryDirectoryIsTheSameAsInAnEarlierRelease() throws Exception {
         Configuration configuration = TestStores.configuration(Release.V0_3.read("coordinator.yaml"));

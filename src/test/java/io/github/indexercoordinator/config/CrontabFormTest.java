@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +28,7 @@ final class CrontabFormTest {
 
     @Test
     void bareProgramNameRunsWithoutAShell() {
-        Configuration configuration = load().of("jobs: { a: { command: '${BIN}/warm' } }", Map.of("BIN", "/opt/bin"));
+        Configuration configuration = load().of("jobs: { a: { command: /opt/bin/warm } }");
 
         assertThat(configuration.indexers().values())
                 .singleElement()
@@ -58,8 +57,6 @@ final class CrontabFormTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
-            bin/feed ${STORE}             ¦ write "$STORE"
-            bin/feed ${STORE:-de}         ¦ "$${STORE:-DEFAULT}"
             "# bin/feed"                  ¦ is only a comment
             bin/feed &                    ¦ starts in the background
             flock /tmp/a bin/feed         ¦ flock excludes only
@@ -69,10 +66,7 @@ final class CrontabFormTest {
     void shellLineWarningsApplyToACommandWrittenAsALine(String line, String warning) {
         String yaml = "jobs:\n  a:\n    command: " + line.replace("⏎", "\n      ") + "\n";
 
-        assertThat(load().of(yaml, Map.of("STORE", "de")).warnings())
-                .singleElement()
-                .asString()
-                .contains("jobs.a.command: ", warning);
+        assertThat(load().of(yaml).warnings()).singleElement().asString().contains("jobs.a.command: ", warning);
     }
 
     private LoadedConfiguration load() {

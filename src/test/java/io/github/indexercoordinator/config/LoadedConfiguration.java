@@ -43,6 +43,16 @@ final class LoadedConfiguration {
         }
     }
 
+    Configuration asClient(String yaml, Map<String, String> environment) throws ConfigurationException {
+        return loader(yaml, environment).load(write("c.yaml", yaml), Purpose.CLIENT);
+    }
+
+    /** A file with the job {@code a}, which has this shell line and these further keys. A ⏎ is a line break. */
+    static String job(String line, String keys) {
+        return "jobs:\n  a:\n    command: |-\n" + line.replace('⏎', '\n').indent(6)
+                + keys.replace('⏎', '\n').indent(4);
+    }
+
     /** Loads the file and returns the given job, which must exist. */
     IndexerSettings indexer(String id, String yaml, Map<String, String> environment) {
         return requireNonNull(of(yaml, environment).indexers().get(id), id);

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import static io.github.indexercoordinator.config.LoadedConfiguration.job;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +26,7 @@ final class ShellWarningsTest {
         load = new LoadedConfiguration(folder);
     }
 
-    /** Runs each line, which contains a failing step. The warning must appear if and only if the line exits with 0. */
+    /** Runs each line, which contains a failing step. A report must appear if and only if the line exits with 0. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -74,9 +75,10 @@ final class ShellWarningsTest {
                 "false \"$${A:-it's}\""
             })
     @Tag("gate")
-    void shellLineCausesAWarningExactlyIfItHidesAFailure(String line) throws Exception {
+    void shellLineIsReportedExactlyIfItHidesAFailure(String line) throws Exception {
         for (String shell : List.of("", "shell: bash")) {
-            Configuration configuration = load.of(job(line, shell));
+            // A client is warned about a line that a node refuses.
+            Configuration configuration = load.asClient(job(line, shell), Map.of());
             Process run = new ProcessBuilder(
                             requireNonNull(configuration.indexers().get("a")).command())
                     .directory(folder.toFile())
@@ -173,16 +175,11 @@ final class ShellWarningsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"${HOME} ", "$(", "( ", "a() ", "if ", "a&", "{a,", "read ", "<<a "})
+    @ValueSource(strings = {"${HOME} ", "$(", "( ", "a() ", "if ", "a&", "{a,", "read ", "<<a ", "| a ", "\"$(a)\" | "})
     @Tag("slow")
-    void hugeShellLineLoads(String part) {
-        assertThat(load.of(job("x " + part.repeat(30_000), ""), Map.of("HOME", "/home"))
+    void hugeShellLineLoads(String part) throws Exception {
+        assertThat(load.asClient(job("x " + part.repeat(30_000), ""), Map.of("HOME", "/home"))
                         .indexers())
                 .containsOnlyKeys("a");
-    }
-
-    private static String job(String line, String keys) {
-        return "jobs:\n  a:\n    command: |-\n" + line.indent(6)
-                + keys.replace('⏎', '\n').indent(4);
     }
 }

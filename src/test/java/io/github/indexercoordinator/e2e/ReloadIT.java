@@ -116,6 +116,22 @@ final class ReloadIT {
     }
 
     @Test
+    void runFailsBeforeItStartsIfTheEnvFileLacksAVariableOfItsLine() throws Exception {
+        Node node = start(
+                "jobs: { a: { command: 'clean ${CACHE_DIR}/*', directory: '%s', envFile: .env } }".formatted(folder));
+        Files.writeString(folder.resolve(".env"), "OTHER=a");
+        node.request("a", "1");
+        assertThat(node.events().first("released", "a").getMap())
+                .containsEntry("outcome", "failed")
+                .hasEntrySatisfying(
+                        "detail", detail -> assertThat(detail).asString().contains("needs ${CACHE_DIR}"));
+
+        Files.writeString(folder.resolve(".env"), "CACHE_DIR=cache");
+        node.request("a", "2");
+        assertThat(node.command("a").command().environment()).containsEntry("CACHE_DIR", "cache");
+    }
+
+    @Test
     @Tag("slow")
     void reloadFromAPipeWithoutAWriterFails() throws Exception {
         Node node = start("jobs: { a: {} }");

@@ -175,7 +175,8 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
                 /* earlyTakeover= */ false,
                 Optional.empty(),
                 /* warnOnOutput= */ false,
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /**

@@ -151,7 +151,7 @@ public final class ExecSession implements Exec.Workload {
         pings = new PingVerticle(
                 new LiveConfiguration(configuration), servers.stores().operations());
         Set<String> pingKeys = Set.of("indexers." + order.target().primary() + ".ping", "defaults.ping");
-        pingWarnings = Warning.in(configuration, Warning.Kind.UNSET_VARIABLE, pingKeys::contains);
+        pingWarnings = Warning.in(configuration, Warning.Kind.UNUSABLE_VALUE, pingKeys::contains);
     }
 
     /**

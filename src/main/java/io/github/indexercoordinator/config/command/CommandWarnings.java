@@ -109,7 +109,8 @@ public record CommandWarnings(
                 return "the inner shell can hide a failure, even with shell: bash; start it as bash -eo pipefail -c";
             }
             return underBash.get() == Cause.BACKGROUND
-                    ? "a single & can hide a failure of the command before it; write && to run the commands in order"
+                    ? "a single & can hide a failure of the command before it, even with shell: bash;"
+                            + " write && to run the commands in order"
                     : "a later command can hide a failure before &&, even with shell: bash; join all commands with &&,"
                             + " or write each on its own line with shell: bash";
         });

@@ -1,0 +1,147 @@
+package io.github.indexercoordinator.config;
+
+import static io.github.indexercoordinator.config.LoadedConfiguration.job;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.config.command.Shell;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which shell runs a line whose job has no {@code shell} setting. */
+final class DefaultShellTest {
+    private final Path folder;
+    private final LoadedConfiguration load;
+
+    DefaultShellTest(@TempDir Path folder) {
+        this.folder = folder;
+        load = new LoadedConfiguration(folder);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "false | cat > dump",
+                "false 2>&1 | cat | cat;",
+                "cd . && false | cat && touch uploaded",
+                "# Nightly⏎false |⏎  cat \\⏎  > dump &&⏎  touch uploaded # done⏎",
+                "(cd . && false) | cat",
+                "{ false; } | { grep x || test $? = 1; } | cat",
+                "A=~/x false \"$(date +%F)\" 'a; b' '$0' {} | sed 's/\\t/ /' > {indexer}.txt",
+                "echo -n start && printf '%s\\n' a && false | cat",
+                ". /dev/null && false | cat",
+                "false <<END | cat⏎a; b⏎END",
+                "false | head -1"
+            })
+    void failureInAPipelineFailsTheRun(String line) throws Exception {
+        String yaml = job(line, "");
+
+        Process run = new ProcessBuilder(load.indexer("a", yaml).command())
+                .directory(folder.toFile())
+                .start();
+
+        assertThat(run.waitFor()).isEqualTo(1);
+        assertThat(folder.resolve("uploaded")).doesNotExist();
+        assertThat(load.of(yaml).warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cd /srv && dump",
+                "echo 'a\\nb' | load",
+                "dump | gzip || alert",
+                "dump | grep -q ok",
+                "dump | grep WARNING",
+                "on; code=$?; off; exit $code",
+                "work; [ $? -ne 0 ] && echo failed"
+            })
+    void otherLineWithoutAHiddenFailureRunsUnderSh(String line) {
+        assertThat(load.indexer("a", job(line, "")).command()).isEqualTo(Shell.SH.command(line));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "on; import; off",
+                "dump | gzip⏎upload",
+                "cd /srv && dump; echo done",
+                "dump & upload",
+                "(on; import; off) | tee log",
+                "list | while read f; do load $f; done",
+                "if ready; then dump | gzip; fi",
+                "sh -c 'dump | gzip' | tee log",
+                "! dump | gzip | upload",
+                ". ./steps | tee log && dump | gzip && . ./more",
+                "eval \"$STEPS\" | tee log",
+                "echo 'a\\tb' | load | gzip",
+                "echo -e a | load | gzip",
+                "echo -E a | load | gzip",
+                "load \"$(echo 'a\\tb')\" | gzip",
+                "printf '\\x41' | load | gzip",
+                "dump {a,b} | gzip",
+                "dump | gzip > $RANDOM.gz",
+                "dump | gzip > $OSTYPE.gz",
+                "dump &>log | gzip",
+                "dump $\"a\" | gzip",
+                "dump | dd of=~/dump",
+                "cat [^a]* | gzip",
+                "time -v dump | gzip",
+                "yes | install | tee log"
+            })
+    void anyOtherLineMustChooseItsShell(String line) {
+        assertThat(load.faultsOf(job(line, "")))
+                .singleElement()
+                .asString()
+                .contains("jobs.a.command: ", "can hide a failure", "shell: bash", "shell: sh");
+        for (Shell shell : Shell.values()) {
+            List<String> expected = shell.command(line.replace('⏎', '\n'));
+            assertThat(load.indexer("a", job(line, "shell: " + shell)).command())
+                    .isEqualTo(expected);
+            assertThat(load.indexer("a", job(line, ""), Map.of("COORDINATOR_DEFAULTS_SHELL", shell.name()))
+                            .command())
+                    .isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void inheritedLineIsJudgedForEachJob() {
+        String yaml = """
+            defaults: { command: 'dump {indexer} | gzip' }
+            jobs: { a: {}, b: { shell: sh } }
+            """;
+
+        assertThat(load.indexer("a", yaml).command()).isEqualTo(Shell.BASH.command("dump a | gzip"));
+        assertThat(load.indexer("b", yaml).command()).isEqualTo(Shell.SH.command("dump b | gzip"));
+    }
+
+    @Test
+    void chosenShellCountsAsASetting() {
+        Configuration chosen = load.of(job("dump | gzip", ""));
+
+        assertThat(chosen.hash())
+                .isEqualTo(load.of(job("dump | gzip", "shell: bash")).hash())
+                .isNotEqualTo(load.of(job("dump | gzip", "shell: sh")).hash());
+        assertThat(new ConfigurationYaml(chosen, new Redactor()).render())
+                .contains("shell: bash")
+                .doesNotContain("shell: sh");
+    }
+
+    @Test
+    void listKeepsItsShellAndGetsAWarning() {
+        String yaml = "jobs: { a: { command: [sh, -c, 'dump | gzip'] } }";
+
+        assertThat(load.indexer("a", yaml).command()).containsExactly("sh", "-c", "dump | gzip");
+        assertThat(load.of(yaml).warnings()).singleElement().asString().contains("can hide a failure");
+    }
+
+    @Test
+    void refusedLineStopsNoClient() throws Exception {
+        assertThat(load.asClient(job("on; import ${UNSET}; off", ""), Map.of()).warnings())
+                .hasSize(2);
+    }
+}
