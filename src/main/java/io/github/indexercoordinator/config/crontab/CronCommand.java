@@ -35,8 +35,12 @@ final class CronCommand {
     private String directory;
     private Optional<Flock> flock = Optional.empty();
 
-    /** A call of {@code flock} that the job's lock replaces. */
-    record Flock(String file, boolean waits) {}
+    /**
+     * A call of {@code flock} that the job's lock replaces.
+     *
+     * @param followsStep whether the line runs something other than {@code cd} before it takes the lock
+     */
+    record Flock(String file, boolean waits, boolean followsStep) {}
 
     CronCommand(String command, Map<String, String> variables) {
         this.variables = variables;
@@ -258,7 +262,9 @@ final class CronCommand {
                 && !literal(tokens.get(at)).orElse("").startsWith("/");
         // "flock FILE true" only tests a lock that a different process takes, so it is kept.
         if (file.isPresent() && !afterCd && !next.is("true", "/bin/true")) {
-            flock = Optional.of(new Flock(file.get(), waits));
+            boolean followsStep = Step.of(before).stream()
+                    .anyMatch(step -> !step.words().isEmpty() && !step.path().equals("cd"));
+            flock = Optional.of(new Flock(file.get(), waits, followsStep));
             Optional<String> inner =
                     before.isEmpty() && tokens.size() == at + 3 ? literal(tokens.get(at + 2)) : Optional.empty();
             line = next.is("-c", "--command")

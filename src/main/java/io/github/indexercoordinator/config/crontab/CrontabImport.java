@@ -30,6 +30,7 @@ public final class CrontabImport {
         A job or a prefixed line runs on ONE server, and is skipped while its previous run is in progress.
         Per-server lines, such as the cleanup of local files, must stay in cron on every server: remove their jobs here.
         Background processes are killed 5 s after the command exits. If a program leaves work running, set waitForChildren.
+        Unlike under cron, a failed step in a pipe fails the run. A shell in the main file's defaults overrides that rule.
         A job's output is stored, not mailed. For alerts, set notify.targets. For alerts about any output, add warnOnOutput.
         """;
 
@@ -136,6 +137,14 @@ public final class CrontabImport {
                 } else if (all.size() > 1) {
                     each.keys.put("group", group);
                     each.notes.add("The members of a group wait for each other, even if flock gave up at once.");
+                    if (each.command
+                            .flock()
+                            .filter(CronCommand.Flock::followsStep)
+                            .isPresent()) {
+                        each.notes.add(
+                                "The group covers the whole line, including the steps before flock, so the other"
+                                        + " members also wait during a sleep there. Put such a delay into the schedule instead.");
+                    }
                 }
             });
         });
@@ -205,13 +214,6 @@ public final class CrontabImport {
         write("hungAfter", "12h");
         comment("  ", "As under cron. With delays such as [30s, 5m], a failed run is repeated.");
         write("retries", List.of());
-        comment("  ", "As under cron. With bash, a line fails if any of its steps fails, not only the last one.");
-        if (jobs.stream().anyMatch(job -> job.keys.get("command") instanceof List)) {
-            comment(
-                    "  ",
-                    "It does not affect a command that is a list. In those, put -eo and pipefail between bash and -c.");
-        }
-        write("shell", "sh");
         HostZone zone = host.zone();
         write(
                 "scheduleZone",

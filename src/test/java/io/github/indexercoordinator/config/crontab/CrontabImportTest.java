@@ -235,8 +235,7 @@ final class CrontabImportTest {
 
     private Configuration load(String yaml) throws Exception {
         Files.writeString(folder.resolve("cron.yaml"), yaml);
-        Path main = Files.writeString(
-                folder.resolve("c.yaml"), "include: cron.yaml\ndefaults: { shell: bash, retries: 1m }");
+        Path main = Files.writeString(folder.resolve("c.yaml"), "include: cron.yaml\ndefaults: { retries: 1m }");
         return new ConfigurationLoader(UnusedRedis.VARIABLES, folder, List.of(), () -> "web1").load(main);
     }
 }

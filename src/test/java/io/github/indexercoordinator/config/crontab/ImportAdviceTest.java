@@ -183,7 +183,7 @@ final class ImportAdviceTest {
         assertThat(yaml.contains("always prints")).isEqualTo(warns);
         assertThat(load(yaml, "").indexers().values())
                 .singleElement()
-                .returns(List.of("/bin/sh", "-c", command), IndexerSettings::command);
+                .satisfies(job -> assertThat(job.command()).endsWith("-c", command));
     }
 
     @ParameterizedTest
@@ -293,12 +293,6 @@ final class ImportAdviceTest {
                         "task_auto_location",
                         "export_orders",
                         "export_staff");
-    }
-
-    @Test
-    void importNotesThatTheShellSettingDoesNotAffectCommandLists() throws Exception {
-        assertThat(text(imported("SHELL=/bin/bash\n@daily bin/dump | gzip > dump.gz")))
-                .contains("does not affect a command that is a list");
     }
 
     @ParameterizedTest
