@@ -62,7 +62,7 @@ final class ConfiguredSecrets {
     private static List<String> inExpandedLine(IndexerSettings job, Map<String, String> inherited) {
         String line = ShellLine.in(job.command()).orElse("");
         String expanded = REFERENCE.matcher(line).replaceAll(found -> {
-            String value = job.environment().getOrDefault(found.group(1), inherited.getOrDefault(found.group(1), ""));
+            String value = inherited.getOrDefault(found.group(1), "");
             String fallback = found.group(2) == null ? found.group() : found.group(2);
             return Matcher.quoteReplacement(value.isEmpty() ? fallback : value);
         });

@@ -91,17 +91,18 @@ record ShellLines(Values values, Substitution substitution, Purpose purpose) {
 
     /**
      * Finds a value or default that is meant as shell syntax, which the shell would pass to the program as text. A secret
-     * is never meant as syntax.
+     * is not meant as syntax, unless it is a list of options.
      */
     private Optional<String> whyNotAsWritten(Use use, Map<String, String> own) {
         String name = use.name();
-        if (use.quoting() != Quoting.UNQUOTED || use.isSetByLine() || SecretRules.isSecretName(name)) {
+        if (use.quoting() != Quoting.UNQUOTED || use.isSetByLine()) {
             return Optional.empty();
         }
         boolean inValue = !own.containsKey(name)
                 && !SET_FOR_EACH_RUN.matcher(name).matches()
                 && substitution
                         .valueOf(name)
+                        .filter(value -> !SecretRules.isSecretName(name) || value.matches("(?s)-.*\\s.*"))
                         .filter(SYNTAX_IN_VALUE.asPredicate())
                         .isPresent();
         if (!inValue && use.fallback().filter(OPERATOR_IN_DEFAULT.asPredicate()).isEmpty()) {

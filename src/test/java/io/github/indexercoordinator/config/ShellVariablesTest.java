@@ -20,6 +20,7 @@ final class ShellVariablesTest {
             "V", "value",
             "EMPTY", "",
             "OPTIONS", "--name 'a b'",
+            "AUTH", "-H 'Authorization: a'",
             "COORDINATOR_NODE", "web1",
             "NOTIFY_SOCKET", "/run/notify");
 
@@ -88,6 +89,7 @@ final class ShellVariablesTest {
         echo ${COORDINATOR_OTHER:-a}                    ¦ jobs do not inherit
         echo ${NOTIFY_SOCKET}                           ¦ jobs do not inherit
         feed ${OPTIONS}                                 ¦ shell syntax
+        curl -f ${AUTH}                                 ¦ shell syntax
         feed ${LOG:->/dev/null}                         ¦ shell syntax
         """)
     void referenceThatWouldLackItsValueIsAnError(String line, String message) {
