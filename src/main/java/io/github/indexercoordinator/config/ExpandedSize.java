@@ -31,7 +31,7 @@ final class ExpandedSize {
     /** The heap that the launcher gives to a node. It gives half of that to a command. */
     private static final long NODE_HEAP = 256L << 20;
 
-    private static final int JOB_BYTES = 90_000;
+    private static final int JOB_BYTES = 88_000;
     /** The cost of a key, a value or a reference to a variable, without its characters. */
     private static final int VALUE_BYTES = 400;
     /** A text is copied for display, for the hash and for masking. */

@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param earlyTakeover whether a restarted node may free the locks of a run that died with its previous process;
  *     true states that the job's work ends with its local processes and its statements on {@code mysql.uri}
  * @param maskFiles the files whose secrets are masked in the job's output, relative to its directory; empty if
- *     {@code maskFile} is not set
+ *     the default files apply
  * @param warnOnOutput whether the output of a successful command opens a problem
  * @param failures the number of consecutive failures after which the job is reported; empty for that of {@code notify}
  * @param requiredVariables the variables that the shell line needs, and that an env file may supply or clear

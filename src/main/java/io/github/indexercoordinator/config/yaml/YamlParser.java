@@ -61,7 +61,11 @@ public final class YamlParser {
         return parse(text, file, () -> {});
     }
 
-    /** @param beforeNode called for each key, value, list and map; it may throw to limit their number */
+    /**
+     * Like {@link #parse(String, Place)}, with a limit on the size.
+     *
+     * @param beforeNode called for each key, value, list and map; it may throw to limit their number
+     */
     public static Node parse(String text, Place file, Runnable beforeNode) throws InvalidValueException {
         try {
             return compose(SeparatorTabs.replace(text), file, beforeNode);
