@@ -274,7 +274,10 @@ final class DueRunCheck {
     void lost(Due due) {
         if (!facts.exempts(Exemption.STATE_FORGOTTEN_BY_ALL, due, lossOfRecord(due))
                 && !facts.exempts(Exemption.MISSED_RUN_UNREPORTED_IN_OUTAGE, due, whyUnstored(due))
-                && !facts.exempts(Exemption.CALL_SKIPPED_AFTER_LOST_RELEASE, due, lossOfRelease(due))) {
+                && !facts.exempts(
+                        Exemption.CALL_SKIPPED_AFTER_LOST_RELEASE,
+                        due,
+                        lossOfRelease(due).or(() -> revivedRun(due)))) {
             facts.fault(due.cause.label + " lost" + circumstance(due), due);
         }
     }
@@ -312,6 +315,17 @@ final class DueRunCheck {
                         facts.stores.unusable(work.endedAt, work.releasedAt).isPresent())
                 .flatMap(work -> facts.lossOf(work.releasedAt).stream())
                 .filter(loss -> loss.at() <= call.at)
+                .findFirst();
+    }
+
+    /** A return to a snapshot that has a run's start but not its release. The run then counts as active for one TTL. */
+    private Optional<Store.DataLoss> revivedRun(Due call) {
+        long ttl = jobs.apply(call.job).ttl().toMillis() * MS;
+        return facts.works.stream()
+                .filter(work -> call.cause == Cause.CALL && work.countsFor(call.job) && work.releasedAt < call.at)
+                .flatMap(work ->
+                        facts.lossOf(work.releasedAt).filter(loss -> loss.keptUntil() > work.startedAt).stream())
+                .filter(loss -> loss.at() <= call.at && call.at < loss.at() + ttl)
                 .findFirst();
     }
 

@@ -11,8 +11,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Checks that the newest acknowledged {@code pause} or {@code resume} (an <i>order</i>) decides whether a job runs. */
 final class PauseCheck {
@@ -23,6 +25,9 @@ final class PauseCheck {
     private final Facts facts;
     /** For each job, the newest order before its last run, and all orders since that run. */
     private final Map<String, List<Order>> orders = new HashMap<>();
+
+    /** For each job, the times of all its orders. */
+    private final Map<String, NavigableSet<Long>> orderTimes = new HashMap<>();
 
     /** The jobs whose newest order was reported as unconfirmed, and so may or may not take effect. */
     private final Set<String> unconfirmed = new HashSet<>();
@@ -44,6 +49,7 @@ final class PauseCheck {
     void paused(String job, Duration length, Set<String> missedBy) {
         Order order = new Order(world.now(), world.now() + length.toMillis() * MS, missedBy);
         orders.computeIfAbsent(job, first -> new ArrayList<>()).add(order);
+        orderTimes.computeIfAbsent(job, first -> new TreeSet<>()).add(order.at());
         unconfirmed.remove(job);
     }
 
@@ -81,6 +87,13 @@ final class PauseCheck {
         return orders.getOrDefault(job, List.of()).stream()
                 .flatMap(order -> facts.lossOf(order.at()).stream())
                 .findFirst();
+    }
+
+    /** The loss of the order that was in force at this time. */
+    Optional<Store.DataLoss> lossOfOrderAt(String job, long time) {
+        return Optional.ofNullable(orderTimes.get(job))
+                .map(times -> times.floor(time))
+                .flatMap(facts::lossOf);
     }
 
     /** Why the node may not see the newest order, if one of two stores has missed it. */

@@ -164,8 +164,10 @@ final class ProblemCheck {
             firstShown.remove(key);
             long since = requireNonNull(notified.remove(key));
             boolean unseen = !everShown.contains(new Sighting(sender, key));
+            // A node is remembered by its last heartbeat, which precedes the problem.
+            long storedAt = key.kind().equals("node-gone") ? lastHeartbeat.getOrDefault(key.subject(), since) : since;
             Optional<Store.DataLoss> loss =
-                    facts.stores.lossOf(since, world.now()).filter(any -> unseen && !hasEvidence(key, since));
+                    facts.stores.lossOf(storedAt, world.now()).filter(any -> unseen && !hasEvidence(key, since));
             boolean claimsRecovery = message.resolution().equals(Optional.of(Resolution.RECOVERED));
             Optional<String> cancel =
                     failureHiddenFromCancel(key).filter(any -> !claimsRecovery && !hasEvidence(key, since));
