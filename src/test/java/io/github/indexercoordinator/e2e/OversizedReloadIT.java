@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.e2e;
 
+import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
@@ -15,16 +16,17 @@ final class OversizedReloadIT extends InstalledFleetSite {
     @Test
     void reloadOfAnOversizedFileKeepsTheNodeAndItsRun() throws Exception {
         fleet.define("import", "");
+        fleet.configure("include: ['more*.yaml']");
         fleet.start(Setup.REDIS, 1);
         fleet.startLongRun("import", "long");
         String variables =
                 IntStream.range(0, 2_000).mapToObj(i -> "V" + i + ": x").collect(Collectors.joining(", "));
         Files.writeString(fleet.file("more.yaml"), "x-env: &env { " + variables + " }\n" + jobs(1_000, "env: *env"));
-        fleet.configure("include: more.yaml");
 
-        fleet.reload();
+        fleet.node(1).process().signal("HUP");
 
-        assertThat(fleet.node(1).printed()).contains("keeping the current configuration", "-Xmx");
+        eventually("the reload has failed", () -> fleet.node(1).printed().contains("keeping the current"));
+        assertThat(fleet.node(1).printed()).contains("more.yaml", "-Xmx");
         fleet.finishRun("import");
         fleet.awaitDone("import", "long");
         assertThat(fleet.journal()).containsExactly("import");

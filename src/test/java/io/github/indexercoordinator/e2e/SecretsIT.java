@@ -67,7 +67,7 @@ final class SecretsIT {
             Files.writeString(file, "redis: {topology: none}\nlock: {ttl: hunter-misplaced}");
             node.signal("HUP");
             eventually("the reload is reported", () -> notifications().contains("lock.ttl"));
-            Files.writeString(file, "http: {token:hunter-new}");
+            Files.writeString(file, "redis: {topology: none}\nhttp: {token:hunter-new}");
             node.signal("HUP");
             eventually("the next error is shown", () -> status().contains("add a space"));
 
