@@ -537,7 +537,7 @@ final class Node {
             world.trace(
                     "  n%d answers %s: %s %s",
                     id, asked.indexer, decision.getString("event"), decision.getString("reason", ""));
-            asked.answered(this, decision);
+            asked.answered(this, decision, world.now());
             if (SkipReason.DUPLICATE.label().equals(decision.getString("reason"))) {
                 checker.triggers.calledDuplicate(asked);
             } else if (SkipReason.UNAVAILABLE.label().equals(decision.getString("reason"))) {

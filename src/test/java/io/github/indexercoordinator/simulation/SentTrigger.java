@@ -14,6 +14,8 @@ final class SentTrigger {
     boolean givenUp;
     /** How many copies the nodes have received. */
     int deliveries;
+    /** When a node last responded that it has queued the trigger. */
+    long queuedAt = Long.MIN_VALUE;
 
     private final List<String> answers = new ArrayList<>();
     private final List<Acceptance> acceptances = new ArrayList<>();
@@ -30,10 +32,13 @@ final class SentTrigger {
         this.id = id;
     }
 
-    void answered(Node node, JsonObject decision) {
+    void answered(Node node, JsonObject decision, long now) {
         String reason = decision.getString("reason", "");
         String event = decision.getString("event");
         answers.add("n" + node.id() + " " + event + " " + reason);
+        if (event.equals("queued")) {
+            queuedAt = now;
+        }
         boolean isHeldByNode = reason.equals("held") && decision.getValue("holder") != null;
         if (!event.equals("skipped") || isHeldByNode || reason.equals("duplicate")) {
             List<Server> stores = node.links.stream()

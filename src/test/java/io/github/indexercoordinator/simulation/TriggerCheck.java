@@ -74,10 +74,18 @@ final class TriggerCheck {
                     .filter(first -> first.triggerId.equals(next.triggerId))
                     .forEach(first -> checkRepeat(first, next));
         }
-        if (fleet.atMostOnce() && next.triggerId.isEmpty() && !needsRun(next.indexer)) {
+        if (fleet.atMostOnce() && next.triggerId.isEmpty() && !needsRun(next.indexer) && !hasLateId(next.indexer)) {
             verdicts.fault("run without a trigger", next.token);
         }
         runs.add(next);
+    }
+
+    /** Whether an id that has not run was queued after the last start. Its node cannot know when it was sent. */
+    private boolean hasLateId(String job) {
+        return triggersOf(job)
+                .filter(trigger -> trigger.id != null)
+                .anyMatch(trigger -> runsOf(job)
+                        .allMatch(run -> run.startedAt < trigger.queuedAt && !run.triggerId.equals(trigger.id)));
     }
 
     private void checkRepeat(Command first, Command next) {
