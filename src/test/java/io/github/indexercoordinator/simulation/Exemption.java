@@ -20,6 +20,7 @@ public enum Exemption {
     EVENT_SENT_TWICE(5, "events", "After a lost reply or an outage, an event can arrive twice"),
 
     TRIGGER_MERGED_WITH_STARTING_RUN(4, "guarantees", "a different message that arrives within those 60 ms"),
+    TRIGGER_DATED_BY_SLOWER_CLOCK(0.1, "guarantees", "can count as served by a run that started just before it"),
     TRIGGER_BEFORE_RELEASE(15, "guarantees", "a trigger is dropped until the job's run has released its lock"),
     TRIGGER_DURING_MISSED_CANCELLATION(
             1, "guarantees", "the stores that the node reaches have missed the cancellation"),

@@ -38,6 +38,8 @@ final class Link implements LockStore {
     private final Tenures tenures;
     /** By job, when the node's current process sent the last write of a race or a run that was applied. */
     private final Map<String, Long> lastAnswered = new HashMap<>();
+    /** By job, when the node's current process last received a reply with the server's clock. */
+    private final Map<String, Long> lastReply = new HashMap<>();
     /** The jobs whose last request failed. */
     private final Set<String> failing = new HashSet<>();
 
@@ -52,11 +54,22 @@ final class Link implements LockStore {
         connectedBeforeRestart = false;
         confirmedDown = false;
         lastAnswered.clear();
+        lastReply.clear();
     }
 
     /** Whether the node's current process has stored or read the record of this run since the server started. */
     boolean hasSeen(Command run) {
         return !run.exec && lastAnswered.getOrDefault(run.indexer, -1L) >= Math.max(run.startedAt, server.startedAt);
+    }
+
+    /**
+     * Whether the node's current process has read this job since the server's clock was last set. A read that has
+     * waited for a failing store does not count, because the node dates it by its end.
+     */
+    boolean knowsClock(String job) {
+        long readAt = lastReply.getOrDefault(job, Long.MIN_VALUE);
+        return readAt >= server.jumpedAt
+                && node.links.stream().allMatch(other -> other == this || other.hasWorkedSince(readAt));
     }
 
     boolean isResponding(String job) {
@@ -66,6 +79,7 @@ final class Link implements LockStore {
     private void completed(String job, boolean answered) {
         if (answered) {
             failing.remove(job);
+            lastReply.put(job, world.now());
         } else {
             failing.add(job);
             lastFailureAt = world.now();

@@ -10,6 +10,8 @@ final class SentTrigger {
     final String indexer;
     final @Nullable String id;
     long at;
+    /** The same time by the clock of the first store. */
+    long firstStoreClock;
     /** Whether the trigger's run has died so often that it is not repeated. */
     boolean givenUp;
     /** How many copies the nodes have received. */
@@ -25,7 +27,7 @@ final class SentTrigger {
      *
      * @param stores those that had responded to the node's last request
      */
-    private record Acceptance(Node node, int life, List<Server> stores) {}
+    private record Acceptance(Node node, int life, List<Server> stores, boolean knewLastClock) {}
 
     SentTrigger(String indexer, @Nullable String id) {
         this.indexer = indexer;
@@ -45,12 +47,21 @@ final class SentTrigger {
                     .filter(link -> link.isResponding(indexer))
                     .map(Link::server)
                     .toList();
-            acceptances.add(new Acceptance(node, node.life(), stores));
+            acceptances.add(new Acceptance(
+                    node,
+                    node.life(),
+                    stores,
+                    node.links.get(node.links.size() - 1).knowsClock(indexer)));
         }
     }
 
     boolean isAccepted() {
         return !acceptances.isEmpty();
+    }
+
+    /** Whether an accepting node knew the clock of the last store, which is MySQL if there is one. */
+    boolean wasAcceptedWithKnownClock() {
+        return acceptances.stream().anyMatch(Acceptance::knewLastClock);
     }
 
     boolean mayBeStoredIn(Server server) {

@@ -1,5 +1,7 @@
 package io.github.indexercoordinator.simulation;
 
+import io.github.indexercoordinator.event.RunOutcome;
+import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LedgerJson;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,6 +23,7 @@ final class Tenures {
         private long freed = Long.MAX_VALUE;
         private long lastRelease = -1;
         private boolean hasResult;
+        private boolean revoked;
         private boolean reliesOnRedis;
     }
 
@@ -86,6 +89,11 @@ final class Tenures {
         return of(run.token, server).hasResult;
     }
 
+    /** Whether the result that the server has stored is an operator's revocation. */
+    boolean isRevoked(Command run, Server server) {
+        return of(run.token, server).revoked;
+    }
+
     /** Whether the server's clock was set after it last stored this token's locks. */
     boolean clockSetSinceStored(String token, Server server) {
         return server.jumpedAt >= Math.max(0, of(token, server).set);
@@ -104,7 +112,9 @@ final class Tenures {
         Tenure tenure = of(token, server);
         Command run = commands.get(token);
         if (run != null && !run.isRunning() && !tenure.hasResult && holds(run, server)) {
-            tenure.hasResult = LedgerJson.parse(ledger).settledFence() >= run.fence;
+            Ledger stored = LedgerJson.parse(ledger);
+            tenure.hasResult = stored.settledFence() >= run.fence;
+            tenure.revoked = stored.last().info().outcome().equals(RunOutcome.REVOKED);
         }
         tenure.freed = Math.min(tenure.freed, world.now());
         tenure.lastRelease = world.now();

@@ -40,6 +40,7 @@ final class TriggerCheck {
 
     SentTrigger sent(SentTrigger trigger) {
         trigger.at = world.now();
+        trigger.firstStoreClock = servers.get(0).clock();
         triggers.add(trigger);
         verdicts.count("triggers");
         return trigger;
@@ -99,9 +100,20 @@ final class TriggerCheck {
             verdicts.exempt(Exemption.REPEAT_AFTER_DATA_LOSS, repeat, loss.get());
         } else if (!atMostOnce && !isResultStored(first)) {
             verdicts.exempt(Exemption.REPEAT_OF_UNSTORED_RESULT, repeat, "too few stores had the release in time");
+        } else if (!atMostOnce && isRevocationHidden(first, next.node)) {
+            verdicts.exempt(Exemption.CHANGE_IN_UNREACHABLE_STORE, repeat, "only Redis had the revocation");
         } else {
             verdicts.fault(atMostOnce ? "run repeated despite onInterrupt: fail" : "trigger id ran twice", repeat);
         }
+    }
+
+    /** Whether the run's node died before it stored a result, and the run was then revoked in Redis alone. */
+    private boolean isRevocationHidden(Command run, Node reader) {
+        return fleet.mysqlGrants()
+                && dropped.containsKey(run.token)
+                && !tenures.hasResult(run, servers.get(1))
+                && tenures.isRevoked(run, servers.get(0))
+                && !reader.link(servers.get(0)).isResponding(run.indexer);
     }
 
     private boolean isResultStored(Command run) {
@@ -201,11 +213,27 @@ final class TriggerCheck {
         } else if (cancelled.isPresent()) {
             verdicts.exempt(
                     Exemption.TRIGGER_DURING_MISSED_CANCELLATION, trigger, cancelled.get() + " still had its lock");
+        } else if (isDatedBeforeARun(trigger)) {
+            verdicts.exempt(Exemption.TRIGGER_DATED_BY_SLOWER_CLOCK, trigger, "Redis's clock was behind MySQL's");
         } else if (loss.isPresent()) {
             verdicts.exempt(Exemption.STATE_FORGOTTEN_BY_ALL, trigger, loss.get());
         } else {
             verdicts.fault("trigger lost", trigger);
         }
+    }
+
+    /**
+     * Whether Redis alone has accepted a trigger without an id, at a time that its clock dates before the fencing token
+     * of a run on the other side. A node that knows MySQL's clock must allow for that.
+     */
+    private boolean isDatedBeforeARun(SentTrigger trigger) {
+        return fleet.mysqlGrants()
+                && trigger.id == null
+                && !trigger.mayBeStoredIn(servers.get(1))
+                && !trigger.wasAcceptedWithKnownClock()
+                && runsOf(trigger.indexer)
+                        .filter(run -> run.exitedNormally && run.startedAt < trigger.at)
+                        .anyMatch(run -> run.fence >= trigger.firstStoreClock);
     }
 
     /** A data loss in the servers that may have stored the trigger, unless a node that accepted it is still running. */
