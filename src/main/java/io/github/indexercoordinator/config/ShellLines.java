@@ -20,6 +20,7 @@ record ShellLines(Values values, Substitution substitution, Purpose purpose) {
     private static final Pattern SET_BY_BASH =
             Pattern.compile("RANDOM|SECONDS|LINENO|E?UID|HOSTNAME|PIPESTATUS|BASH|BASHPID|BASH_VERSION");
     private static final Pattern SYNTAX_IN_VALUE = Pattern.compile("['\"\\\\$`;&|<>(){}\\n]|(?<!\\S)[~#]");
+    private static final Pattern EXPANSION_IN_VALUE = Pattern.compile("`|\\$(?:[({]|[A-Z_]++\\b)");
     private static final Pattern OPERATOR_IN_DEFAULT = Pattern.compile("^[^'\"\\\\`(]*[;&|<>]");
 
     /** The job's program and arguments, with {@code {indexer}} not yet replaced. */
@@ -95,17 +96,23 @@ record ShellLines(Values values, Substitution substitution, Purpose purpose) {
      */
     private Optional<String> whyNotAsWritten(Use use, Map<String, String> own) {
         String name = use.name();
-        if (use.quoting() != Quoting.UNQUOTED || use.isSetByLine()) {
+        if (use.isSetByLine()) {
             return Optional.empty();
         }
-        boolean inValue = !own.containsKey(name)
-                && !SET_FOR_EACH_RUN.matcher(name).matches()
-                && substitution
-                        .valueOf(name)
-                        .filter(value -> !SecretRules.isSecretName(name) || value.matches("(?s)-.*\\s.*"))
-                        .filter(SYNTAX_IN_VALUE.asPredicate())
-                        .isPresent();
-        if (!inValue && use.fallback().filter(OPERATOR_IN_DEFAULT.asPredicate()).isEmpty()) {
+        String inherited = substitution
+                .valueOf(name)
+                .filter(value -> !own.containsKey(name)
+                        && !SET_FOR_EACH_RUN.matcher(name).matches())
+                .filter(value -> !SecretRules.isSecretName(name) || value.matches("(?s)-.*\\s.*"))
+                .orElse("");
+        if (EXPANSION_IN_VALUE.matcher(inherited).find()) {
+            return Optional.of("the value of ${" + name + "} contains a command or a variable, which the shell does not"
+                    + " expand again; write \"$${" + name + ":?}\" to pass the value as it is, or write"
+                    + " command: [sh, -c, 'LINE'] to run it as code");
+        }
+        boolean hasSyntax = SYNTAX_IN_VALUE.matcher(inherited).find()
+                || use.fallback().filter(OPERATOR_IN_DEFAULT.asPredicate()).isPresent();
+        if (use.quoting() != Quoting.UNQUOTED || !hasSyntax) {
             return Optional.empty();
         }
         return Optional.of(

@@ -21,6 +21,8 @@ final class ShellVariablesTest {
             "EMPTY", "",
             "OPTIONS", "--name 'a b'",
             "AUTH", "-H 'Authorization: a'",
+            "DATED", "/backup/$(date +%F)",
+            "NESTED", "$HOME/backup",
             "COORDINATOR_NODE", "web1",
             "NOTIFY_SOCKET", "/run/notify");
 
@@ -47,6 +49,8 @@ final class ShellVariablesTest {
         for f in a b; do echo ${f}; done                ¦ a⏎b
         echo "$(echo a | { read -r x; echo ${x}; })"    ¦ a
         echo "$(case a in a) echo "${V}";; esac)"       ¦ value
+        echo "$${DATED:?}"                              ¦ /backup/$(date +%F)
+        echo "a${INDEXER_TRIGGER_ID:-}"                 ¦ a
         echo ${INDEXER_ID}                              ¦ a
         """)
     void shellExpandsTheReference(String line, String output) throws Exception {
@@ -90,6 +94,8 @@ final class ShellVariablesTest {
         echo ${NOTIFY_SOCKET}                           ¦ jobs do not inherit
         feed ${OPTIONS}                                 ¦ shell syntax
         curl -f ${AUTH}                                 ¦ shell syntax
+        dump >"${DATED}"                                ¦ write "$${DATED:?}"
+        dump >"${NESTED}"                               ¦ a command or a variable
         feed ${LOG:->/dev/null}                         ¦ shell syntax
         """)
     void referenceThatWouldLackItsValueIsAnError(String line, String message) {
@@ -104,6 +110,14 @@ final class ShellVariablesTest {
     @ValueSource(strings = {"DIR=$(false)", "false && DIR=/tmp", "(DIR=/tmp)", "DIR=$UNSET", "read DIR </dev/null"})
     void lineStopsIfItsOwnAssignmentGaveNoValue(String assignment) throws Exception {
         Process run = start(load.indexer("a", job(assignment + "; echo ${DIR}/cleaned", "shell: sh")));
+
+        assertThat(run.getInputStream()).isEmpty();
+        assertThat(run.waitFor()).isNotZero();
+    }
+
+    @Test
+    void lineStopsIfItsRunHasNoTriggerId() throws Exception {
+        Process run = start(load.indexer("a", job("echo ${INDEXER_TRIGGER_ID}/cleaned", "")));
 
         assertThat(run.getInputStream()).isEmpty();
         assertThat(run.waitFor()).isNotZero();
@@ -154,6 +168,7 @@ final class ShellVariablesTest {
         shell.environment().putAll(NODE);
         shell.environment().putAll(job.environment());
         shell.environment().put("INDEXER_ID", job.id());
+        shell.environment().put("INDEXER_TRIGGER_ID", "");
         return shell.start();
     }
 }

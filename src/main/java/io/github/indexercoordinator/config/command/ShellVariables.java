@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  * A shell line from a configuration file, with its references to variables, which are left to the shell.
  *
  * @param line the text for the shell. A {@code ${NAME}} that the line itself sets becomes {@code ${NAME:?}}, because
- *     only the shell can tell whether the assignment has run and has given it a value.
+ *     only the shell can tell whether the assignment has run and has given it a value. So does the trigger's id,
+ *     which only some runs have.
  * @param uses each {@code ${NAME}} and {@code ${NAME:-default}} that is neither escaped nor in a comment
  */
 public record ShellVariables(String line, List<Use> uses) {
@@ -82,7 +83,8 @@ public record ShellVariables(String line, List<Use> uses) {
             // A line that is only ${NAME:-} would succeed without running anything.
             Optional<String> fallback = found.fallback().filter(text -> !isWholeLine(line, found));
             uses.add(new Use(found.name(), fallback, quoting, isSet));
-            if (isSet && found.fallback().isEmpty()) {
+            if ((isSet || found.name().equals("INDEXER_TRIGGER_ID"))
+                    && found.fallback().isEmpty()) {
                 int brace = line.indexOf('}', found.start());
                 guarded.append(line, copied, brace).append(":?");
                 copied = brace;
