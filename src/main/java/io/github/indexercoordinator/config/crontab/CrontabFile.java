@@ -78,8 +78,7 @@ public final class CrontabFile {
                             : line);
         }
         // Unlike cronie, Debian's cron ignores the whole file for these faults. It may do so for an invalid line too,
-        // but
-        // it accepts many lines that are invalid here.
+        // but it accepts many lines that are invalid here.
         return ofContent
                 .filter(reason -> !host.isCronie())
                 .map(reason -> lines.stream()
