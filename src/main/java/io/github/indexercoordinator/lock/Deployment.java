@@ -92,7 +92,12 @@ public record Deployment(LockStatus lock) {
     }
 
     private boolean isRunning() {
-        return lock.holder().isPresent() && lock.ledger().last().info().endedAtMillis() == 0;
+        // With several stores, the next deployment holds the lock just before it replaces the last one in the ledger.
+        LastRun last = lock.ledger().last();
+        return last.info().endedAtMillis() == 0
+                && lock.holders().values().stream()
+                        .flatMap(Optional::stream)
+                        .anyMatch(holder -> holder.ownerToken().equals(last.ownerToken()));
     }
 
     /** Keeps the newest failure, before the next deployment replaces the last one in the ledger. */
