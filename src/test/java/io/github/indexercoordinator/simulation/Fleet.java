@@ -94,6 +94,16 @@ record Fleet(String name, int redis, boolean mysql, boolean required, boolean qu
         return Stream.of(stores).map(name -> of(name + options)).toList();
     }
 
+    /** Whether this is a list of stores, followed by options that some fleet of the build has. */
+    static boolean isName(String name) {
+        List<String> words = List.of(name.split(",", -1));
+        List<String> options = Stream.concat(ALL.stream(), SCRIPTED.stream())
+                .flatMap(fleet -> Stream.of(fleet.name.split(",", -1)).skip(1))
+                .toList();
+        return words.get(0).matches("redis|mysql|redis\\+mysql!?|redlock[35]")
+                && options.containsAll(words.subList(1, words.size()));
+    }
+
     static Fleet of(String name) {
         return new Fleet(
                 name,

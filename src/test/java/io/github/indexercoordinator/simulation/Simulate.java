@@ -35,9 +35,9 @@ public final class Simulate {
         List<String> fleets = new ArrayList<>();
         for (String argument : arguments) {
             String[] option = argument.split("=", 2);
-            if (!argument.startsWith("-")) {
+            if (Topology.of(argument).isPresent() || Fleet.isName(argument)) {
                 fleets.add(argument);
-            } else if (option.length == 2 && OPTIONS.contains(option[0])) {
+            } else if (option.length == 2 && OPTIONS.contains(option[0]) && isValid(option[0], option[1])) {
                 options.put(option[0], option[1]);
             } else {
                 System.err.println("scripts/simulate: cannot use '" + argument + "'; see --help");
@@ -45,6 +45,10 @@ public final class Simulate {
             }
         }
         System.exit(passes(options, fleets.isEmpty() ? allFleets() : fleets) ? 0 : 1);
+    }
+
+    private static boolean isValid(String option, String value) {
+        return option.equals("--replay") ? Files.isRegularFile(Path.of(value)) : value.matches("[0-9]{1,18}");
     }
 
     private static List<String> allFleets() {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.simulation.Exemption;
 import io.github.indexercoordinator.simulation.World;
@@ -36,6 +37,7 @@ final class DueRunCheck {
     private final List<Due> all = new ArrayList<>();
     private final List<Due> open = new ArrayList<>();
     private final Map<String, Long> firstCalls = new HashMap<>();
+    private final Map<String, Long> lastCancel = new HashMap<>();
     /**
      * The jobs with a queued dependent run. That run takes place even if the job has started another run since the
      * upstream job succeeded.
@@ -117,6 +119,9 @@ final class DueRunCheck {
             accepted = !facts.any(
                     work -> work.kind != Work.Kind.RUN && work.countsFor(trigger.job()) && work.startedAt >= sentAt);
         }
+        if (reason.equals("duplicate") && sentAt < lastCancel.getOrDefault(trigger.job(), Long.MIN_VALUE)) {
+            accepted = false; // The trigger was stored in a minority, and cancelled there before this reply.
+        }
         boolean paused = reason.equals("paused");
         if (trigger.followUp().isPresent() && reason.isEmpty()) {
             acceptedDependents.add(trigger.job());
@@ -172,6 +177,7 @@ final class DueRunCheck {
 
     /** Drops the job's due runs, because an operator has cancelled them. A failure must still be reported. */
     void cancelled(String job) {
+        lastCancel.put(job, world.now());
         open.removeIf(due -> due.job.equals(job) && due.cause != Cause.FAILURE);
     }
 
@@ -267,7 +273,8 @@ final class DueRunCheck {
         if (work.releasedAt != Work.NEVER) {
             return work.releasedAt;
         }
-        return work.endedAt + (work.abandoned ? job.ttl().toMillis() * MS : 0);
+        return work.endedAt
+                + (job.policy().onInterrupt() == OnInterrupt.FAIL ? job.ttl().toMillis() * MS : 0);
     }
 
     /** Classifies a due run that never happened and that no problem names. */

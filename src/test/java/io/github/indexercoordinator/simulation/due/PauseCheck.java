@@ -21,6 +21,9 @@ final class PauseCheck {
     /** A decision that was under way may still follow the previous order. */
     private static final long IN_FLIGHT = 20 * MS;
 
+    /** The two TTLs within which a node copies an order to the store that lacks it. */
+    private static final long COPY_TIME = 2 * World.MINUTE;
+
     private final World world;
     private final Facts facts;
     /** For each job, the newest order before its last run, and all orders since that run. */
@@ -131,6 +134,7 @@ final class PauseCheck {
         return facts.stores.grantor().filter(mysql -> !mysql.isReadableFrom(node.machine)).stream()
                 .flatMap(mysql -> facts.stores.losses().stream())
                 .filter(loss -> loss.erased(order.at(), order.at() + Facts.WRITE_TIME))
+                .filter(loss -> world.now() < loss.at() + COPY_TIME)
                 .filter(loss -> !node.readBetween(job, order.at(), loss.at(), order.missedBy()))
                 .findFirst();
     }

@@ -181,12 +181,15 @@ final class ProblemCheck {
     /** Why {@code cancel} took a failed run for a running one: its result was only in a store that was down by then. */
     private Optional<String> failureHiddenFromCancel(Problem.Key key) {
         Long cancelledAt = lastCancel.get(key.subject());
-        if (cancelledAt == null || !key.kind().equals("failing")) {
+        if (cancelledAt == null
+                || facts.stores.grantor().isEmpty()
+                || !key.kind().equals("failing")) {
             return Optional.empty();
         }
+        long ttl = settings.apply(key.subject()).ttl().toMillis() * MS;
         return facts.works.stream()
                 .filter(work -> work.countsFor(key.subject()) && work.outcome == Work.Outcome.FAILED)
-                .filter(work -> work.endedAt < cancelledAt)
+                .filter(work -> work.endedAt < cancelledAt && cancelledAt < work.endedAt + ttl)
                 .flatMap(work -> facts.stores.unusable(work.endedAt, work.endedAt + Facts.WRITE_TIME).stream())
                 .flatMap(missed ->
                         facts.stores.unusable(cancelledAt, cancelledAt).filter(down -> down != missed).stream())
