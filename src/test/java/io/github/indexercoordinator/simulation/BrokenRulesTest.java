@@ -91,6 +91,7 @@ final class BrokenRulesTest {
                 "Redis keeps a run alive ~ lock.RedisReliance ~ return relies || ~ return ~ redis+mysql,queue,fallback ~ FAULT run stopped",
                 "Redis counts only while the run relies on it ~ lock.RedisReliance ~ return relies || ~ return true || ~ redis+mysql,queue,flap ~ FAULT overlap",
                 "a run says that it does not rely on a Redis that is down ~ lock.RedisReliance ~ return statement && !isPossible(stores, terms) ~ return false ~ redis+mysql,queue,fallback ~ FAULT crashed run not recovered",
+                "that statement covers all locks of the run ~ store.memory.MemoryLockStore ~ grants && write.reliesOnRedis() ~ grants && (write.reliesOnRedis() || !name.equals(write.names().get(0))) ~ redis+mysql,queue,fallback ~ FAULT crashed run not recovered",
                 "a run that needs MySQL says so in its grant ~ lock.RedisReliance ~ .filter(mysql -> !terms.requires(mysql)) ~ .filter(mysql -> true) ~ redis+mysql,shop,queue,fallback ~ FAULT job that needs MySQL",
                 "a run stops relying on Redis before it says so ~ lock.RedisReliance ~ relies = sent && statement ~ relies = sent ~ statement-loses-its-reply.steps ~ FAULT overlap",
                 "a run goes back to Redis ~ lock.RedisReliance ~ returns = !statement && ~ returns = false && ~ redis+mysql,queue,fallback ~ FAULT run did not go back",
