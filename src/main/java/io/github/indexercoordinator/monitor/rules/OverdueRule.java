@@ -135,7 +135,8 @@ final class OverdueRule extends JobRule {
         Duration allowed = Collections.min(List.of(due.interval().plus(due.grace()), MAX_RECOVERY));
         return fleet.nodes()
                 .flatMap(Membership::recoveredAt)
-                .filter(at -> fleet.at().isBefore(at.plus(allowed)))
+                .map(at -> fleet.sharedLocks().deploymentPeriods().deadline(at, allowed))
+                .filter(fleet.at()::isBefore)
                 .isPresent();
     }
 }
