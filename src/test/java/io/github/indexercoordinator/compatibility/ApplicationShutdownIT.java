@@ -42,6 +42,7 @@ final class ApplicationShutdownIT {
 
     @Test
     void runWhosePoolClosesWithVertxIsRepeated() throws Exception {
+        stores.mysql().query("DO 0"); // Creates the database.
         Pool pool =
                 MySQLBuilder.pool().connectingTo(stores.mysqlUri()).using(vertx).build();
         startRun(EmbeddedNode.builder(vertx), context -> queryUntilFailure(pool));

@@ -213,7 +213,10 @@ final class SocketClient {
                 .map(lines -> OK + " " + String.join("\t", lines));
     }
 
-    /** Replies with the exit code of {@code exec} when the command has exited. Until then, the connection carries the guard's lines. */
+    /**
+     * Replies with the exit code of {@code exec} when the command has exited. Until then, the connection carries the
+     * guard's lines.
+     */
     private Future<String> exec(List<String> names, Optional<String> resumed) {
         return relay(locks.exec(names, resumed, this::send), SocketClient::refused);
     }
