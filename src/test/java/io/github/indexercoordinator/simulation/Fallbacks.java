@@ -4,6 +4,9 @@ import static io.github.indexercoordinator.simulation.World.MS;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStore.Write;
+import io.github.indexercoordinator.lock.Reservation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,6 +45,8 @@ final class Fallbacks {
         nodes.forEach(node -> node.runLength = node == holder ? Fleet.SPAN : 100 * MS);
         world.pass(Fleet.TTL);
         trigger(holder, "a");
+        world.pass(Fleet.HEARTBEAT / 2);
+        check(!redis.read(List.of("a")).locks().get(0).owner().isEmpty(), "grant did not set the Redis key");
         world.pass(SLACK + dice.upTo(Fleet.TTL));
         if (holder.fleet.needsMysqlLease()) {
             holder.die();
@@ -50,12 +55,13 @@ final class Fallbacks {
             check(second().isPresent(), "job that needs MySQL waited for Redis");
             return;
         }
-        switch (dice.below(6)) {
+        switch (dice.below(7)) {
             case 0 -> runSurvives(redis);
             case 1 -> runSurvives(mysql);
             case 2 -> runSurvivesBothInTurn();
             case 3 -> crashWithoutRedis();
             case 4 -> holderVanishesWithRedis();
+            case 5 -> reservationIsLeftWithoutRedis();
             default -> redisFailsAfterCrash();
         }
     }
@@ -114,6 +120,20 @@ final class Fallbacks {
         trigger(other, dice.anyOf(Schedule.INDEXERS));
         world.pass(SLACK);
         check(second().isPresent(), "fallback blocked by an old crash");
+    }
+
+    /** A node of release 1.2 makes no statement, so its reservation lapses in MySQL like the lock of a run. */
+    private void reservationIsLeftWithoutRedis() {
+        Duration ttl = Duration.ofMillis(Fleet.TTL / MS);
+        Write reservation = new Write(List.of(Reservation.FLEET), "", "", "old", "old", ttl, Optional.empty());
+        var unused = mysql.write(reservation.relyingOnRedis(true));
+        takeDown(redis, Fleet.SPAN);
+        first().stop();
+        holder.runLength = 100 * MS;
+        world.pass(Fleet.TTL + SLACK);
+        trigger(other, "b");
+        world.pass(2 * SLACK);
+        check(checker.commands().anyMatch(run -> run.indexer.equals("b")), "reservation outlasted its TTL");
     }
 
     private void takeDown(Server server, long time) {
