@@ -306,6 +306,20 @@ final class MagentoInstallationsIT {
     }
 
     @Test
+    void indexerWithAnUnusableIdIsIgnoredWithAWarning() throws Exception {
+        tree.module(
+                "vendor/a/module-price",
+                "A_Price",
+                "<indexer id='price'/><indexer id=\"o'brien\">" + InstallationTree.needs("price") + "</indexer>");
+
+        Installation read = read(false);
+
+        assertThat(read.reindexes()).containsOnlyKeys("price", "search");
+        assertThat(read.reindexes().get("price")).containsExactly("price", "search");
+        assertThat(read.warnings()).anyMatch(warning -> warning.message().contains("\"o'brien\" is ignored"));
+    }
+
+    @Test
     void indexerXmlWithAnExternalEntityIsRejected() throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "s3cret");
         tree.write("vendor/a/module-price/etc/indexer.xml", """

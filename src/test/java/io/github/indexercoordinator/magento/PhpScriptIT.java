@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.magento.plan.PhpScript;
 import io.github.indexercoordinator.magento.watch.ShopReport;
+import io.github.indexercoordinator.store.link.MysqlSession.Statement;
 import io.github.indexercoordinator.testing.PhpRun;
 import io.vertx.core.Future;
 import io.vertx.mysqlclient.MySQLConnection;
@@ -222,7 +223,8 @@ final class PhpScriptIT extends PhpScriptFixture {
         restoreFlags(release);
         SqlConnection session =
                 answer(MySQLConnection.connect(vertx, shop.database().uri()));
-        Function<String, Future<RowSet<Row>>> query = sql -> session.query(sql).execute();
+        Function<Statement, Future<RowSet<Row>>> query =
+                statement -> session.query(statement.sql()).execute();
 
         ShopReport report =
                 answer(ShopReport.read(new ShopDatabase(query, query, "m2_"))).orElseThrow();

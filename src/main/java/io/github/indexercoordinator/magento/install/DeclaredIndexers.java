@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.install;
 
+import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.Warning;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -72,13 +73,18 @@ public final class DeclaredIndexers {
     }
 
     private void declare(Element indexer) {
+        String id = indexer.getAttribute("id");
+        if (!IndexerSearch.isId(id)) {
+            warnings.add(Warning.of("magento.root: the indexer \"" + Redactor.excerpt(id) + "\" is ignored;"
+                    + " an id needs 1 to 64 letters, digits, dots, hyphens or underscores"));
+            return;
+        }
         Optional<String> shared =
                 Optional.of(indexer.getAttribute("shared_index")).filter(index -> !index.isEmpty());
         List<String> needed = XmlFile.children(indexer, "dependencies").stream()
                 .flatMap(all -> XmlFile.children(all, "indexer").stream())
                 .map(one -> one.getAttribute("id"))
                 .toList();
-        String id = indexer.getAttribute("id");
         String view = indexer.getAttribute("view_id");
         graph.declare(id, shared, needed);
         if (ShopDatabase.isName(id) && ShopDatabase.isName(view)) {

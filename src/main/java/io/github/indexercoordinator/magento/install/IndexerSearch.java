@@ -42,7 +42,13 @@ public record IndexerSearch(
         Set<String> mentioned,
         List<Warning> warnings) {
     private static final Duration CACHE_LIFETIME = Duration.ofHours(1);
-    private static final Pattern LINE = Pattern.compile("([A-Za-z0-9_.-]{1,64}) +(\\S.*)");
+    private static final String ID = "[A-Za-z0-9_.-]{1,64}";
+    private static final Pattern LINE = Pattern.compile("(" + ID + ") +(\\S.*)");
+
+    /** Whether an indexer with this id can have a job. */
+    static boolean isId(String id) {
+        return id.matches(ID);
+    }
 
     /**
      * Maps the id of each indexer to its group, if it has one. Blocks.

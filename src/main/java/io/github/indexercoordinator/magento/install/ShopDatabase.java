@@ -1,9 +1,12 @@
 package io.github.indexercoordinator.magento.install;
 
+import io.github.indexercoordinator.store.link.MysqlSession.Statement;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import io.vertx.sqlclient.Row;
 import io.vertx.sqlclient.RowSet;
+import io.vertx.sqlclient.Tuple;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,8 +22,8 @@ import java.util.regex.Pattern;
  * @param views the view id of each indexer
  */
 public record ShopDatabase(
-        Function<String, Future<RowSet<Row>>> reads,
-        Function<String, Future<RowSet<Row>>> changes,
+        Function<Statement, Future<RowSet<Row>>> reads,
+        Function<Statement, Future<RowSet<Row>>> changes,
         String prefix,
         Map<String, String> views) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_$]*");
@@ -38,7 +41,9 @@ public record ShopDatabase(
 
     /** A database in which each view has the name of its indexer. */
     public ShopDatabase(
-            Function<String, Future<RowSet<Row>>> reads, Function<String, Future<RowSet<Row>>> changes, String prefix) {
+            Function<Statement, Future<RowSet<Row>>> reads,
+            Function<Statement, Future<RowSet<Row>>> changes,
+            String prefix) {
         this(reads, changes, prefix, Map.of());
     }
 
@@ -63,11 +68,17 @@ public record ShopDatabase(
     }
 
     public Future<RowSet<Row>> ask(String sql) {
-        return reads.apply(sql);
+        return reads.apply(Statement.of(sql));
     }
 
-    public Future<RowSet<Row>> change(String sql) {
-        return changes.apply(sql);
+    /** Runs a query with one value for each {@code ?}. */
+    public Future<RowSet<Row>> ask(String sql, List<String> values) {
+        return reads.apply(new Statement(sql, Tuple.from(values.toArray())));
+    }
+
+    /** Runs a write with one value for each {@code ?}. */
+    public Future<RowSet<Row>> change(String sql, List<String> values) {
+        return changes.apply(new Statement(sql, Tuple.from(values.toArray())));
     }
 
     /** Returns a table's name with the prefix, quoted for use in a statement. */

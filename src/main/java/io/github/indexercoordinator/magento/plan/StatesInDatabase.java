@@ -5,6 +5,7 @@ import io.vertx.core.Future;
 import io.vertx.sqlclient.Row;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,19 +127,18 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
 
         String query = "SELECT %2$s AS id, status, DATE_FORMAT(updated, '%%Y-%%m-%%d %%H:%%i:%%s') AS updated FROM %1$s"
                 + " WHERE %2$s IN (%3$s)";
-        return database.ask(query.formatted(database.table(table.title), table.id, quoted(ids)) + condition)
-                .map(rows -> {
-                    Map<String, IndexerState> states = new HashMap<>();
-                    for (Row row : rows) {
-                        states.put(row.getString("id"), new IndexerState(text(row, "status"), text(row, "updated")));
-                    }
-                    return states;
-                });
+        String sql = query.formatted(database.table(table.title), table.id, placeholders(ids)) + condition;
+        return database.ask(sql, List.copyOf(ids)).map(rows -> {
+            Map<String, IndexerState> states = new HashMap<>();
+            for (Row row : rows) {
+                states.put(row.getString("id"), new IndexerState(text(row, "status"), text(row, "updated")));
+            }
+            return states;
+        });
     }
 
-    /** Quotes the words without escaping them, so they must not contain quotes or backslashes. */
-    private static String quoted(Collection<String> words) {
-        return words.stream().map(word -> "'" + word + "'").collect(Collectors.joining(", "));
+    private static String placeholders(Collection<String> values) {
+        return String.join(", ", Collections.nCopies(values.size(), "?"));
     }
 
     /** Marks those of the indexers as invalid that are in one of these states. */
@@ -147,7 +148,9 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
         }
         String sql =
                 "UPDATE %s SET status = 'invalid', updated = UTC_TIMESTAMP() WHERE indexer_id IN (%s) AND status IN (%s)";
-        return database.change(sql.formatted(database.table(Table.INDEXERS.title), quoted(indexers), quoted(from)))
+        return database.change(
+                        sql.formatted(database.table(Table.INDEXERS.title), placeholders(indexers), placeholders(from)),
+                        Stream.concat(indexers.stream(), from.stream()).toList())
                 .mapEmpty();
     }
 
@@ -169,9 +172,8 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
      */
     public Future<Boolean> hasCronIndexedSince(Instant moment) {
         // An extension may have a job with a similar name in a different group.
-        List<String> jobs =
-                List.of("indexer_reindex_all_invalid", "indexer_update_all_views", "indexer_clean_all_changelogs");
-        return readCron(moment, "IN (" + quoted(jobs) + ")").map(cron -> cron.begun() > 0);
+        String jobs = "IN ('indexer_reindex_all_invalid', 'indexer_update_all_views', 'indexer_clean_all_changelogs')";
+        return readCron(moment, jobs).map(cron -> cron.begun() > 0);
     }
 
     private Future<CronJobs> readCron(Instant moment, String jobCondition) {
@@ -207,11 +209,9 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
         if (indexers.isEmpty()) {
             return Future.succeededFuture();
         }
-        String views = indexers.stream()
-                .map(indexer -> "'" + database.viewOf(indexer) + "'")
-                .collect(Collectors.joining(", "));
-        return database.change("UPDATE %s SET status = 'idle' WHERE status = 'suspended' AND view_id IN (%s)"
-                        .formatted(database.table("mview_state"), views))
+        List<String> views = indexers.stream().map(database::viewOf).toList();
+        String sql = "UPDATE %s SET status = 'idle' WHERE status = 'suspended' AND view_id IN (%s)";
+        return database.change(sql.formatted(database.table("mview_state"), placeholders(views)), views)
                 .mapEmpty();
     }
 
@@ -219,11 +219,12 @@ public record StatesInDatabase(ShopDatabase database, Supplier<Future<HeldLocks>
         if (marks.isEmpty()) {
             return Future.succeededFuture();
         }
-        String found = marks.entrySet().stream()
-                .map(mark -> "('" + mark.getKey() + "', '" + mark.getValue().updated() + "')")
-                .collect(Collectors.joining(", "));
-        return database.change("UPDATE %s SET status = '%s' WHERE status = 'working' AND (%s, updated) IN (%s)"
-                        .formatted(database.table(table.title), table.unmarked, table.id, found))
+        List<String> values = marks.entrySet().stream()
+                .flatMap(mark -> Stream.of(mark.getKey(), mark.getValue().updated()))
+                .toList();
+        String pairs = String.join(", ", Collections.nCopies(marks.size(), "(?, ?)"));
+        String sql = "UPDATE %s SET status = '%s' WHERE status = 'working' AND (%s, updated) IN (%s)";
+        return database.change(sql.formatted(database.table(table.title), table.unmarked, table.id, pairs), values)
                 .mapEmpty();
     }
 }

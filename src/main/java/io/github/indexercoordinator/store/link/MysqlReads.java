@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.store.link;
 
+import io.github.indexercoordinator.store.link.MysqlSession.Statement;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.sqlclient.Row;
@@ -27,18 +28,26 @@ public final class MysqlReads {
      * Runs one query. Once it is sent, the server cancels it after the timeout. If the server does not reply, the
      * future fails after twice the timeout.
      */
-    public Future<RowSet<Row>> query(String sql) {
-        return use(session -> session.query(sql));
+    public Future<RowSet<Row>> query(Statement statement) {
+        return use(session -> send(session, statement));
+    }
+
+    /** Prepares only a statement that has values, because the others vary in their text. */
+    private static Future<RowSet<Row>> send(MysqlSession session, Statement statement) {
+        if (statement.values().size() == 0) {
+            return session.query(statement.sql());
+        }
+        return session.run(statement);
     }
 
     /**
      * Runs one write in a transaction. Fails if the server is read-only. The time limits are those of {@link #query},
      * except that only MariaDB cancels a write on the server.
      */
-    public Future<RowSet<Row>> change(String sql) {
+    public Future<RowSet<Row>> change(Statement statement) {
         return use(session -> session.query("START TRANSACTION READ WRITE")
                 .compose(begun -> session.requireWritable())
-                .compose(writable -> session.query(sql))
+                .compose(writable -> send(session, statement))
                 .compose(changed -> session.query("COMMIT").map(changed))
                 .recover(cause -> {
                     // Reconnecting would also roll back, but would fail the queries that are waiting.

@@ -46,7 +46,12 @@ public final class MysqlSession extends Link.Session {
     private final DeadlineQueue sent;
 
     /** A statement with its values kept apart from its text, so that no input becomes SQL. */
-    public record Statement(String sql, Tuple values) {}
+    public record Statement(String sql, Tuple values) {
+        /** A statement without values. */
+        public static Statement of(String sql) {
+            return new Statement(sql, Tuple.tuple());
+        }
+    }
 
     /** @param tag the comment in front of every statement */
     MysqlSession(Vertx vertx, MysqlAddress address, Runnable disconnect, SqlConnection connection, String tag) {

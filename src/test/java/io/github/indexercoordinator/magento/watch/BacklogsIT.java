@@ -13,6 +13,7 @@ import io.github.indexercoordinator.monitor.status.ViewBacklog;
 import io.github.indexercoordinator.monitor.status.ViewBacklog.Fault;
 import io.github.indexercoordinator.store.link.MysqlAddress;
 import io.github.indexercoordinator.store.link.MysqlReads;
+import io.github.indexercoordinator.store.link.MysqlSession.Statement;
 import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.StandInShop;
 import io.vertx.core.Future;
@@ -232,21 +233,25 @@ final class BacklogsIT {
     void readQueryRejectsAnUpdateStatement() {
         assertEquals(
                 true,
-                answer(reads.query("UPDATE m2_mview_state SET version_id = 1")
+                answer(reads.query(Statement.of("UPDATE m2_mview_state SET version_id = 1"))
                         .transform(result -> Future.succeededFuture(result.failed()))));
     }
 
     @Test
     void rejectedStatementDoesNotAffectOtherQueries() throws Exception {
         String price = "SELECT price FROM m2_catalog_product_entity WHERE entity_id = 1";
-        Future<?> refused = reads.change("UPDATE m2_catalog_product_entity SET price = missing");
-        var waiting = reads.query(price);
+        Future<?> refused = reads.change(Statement.of("UPDATE m2_catalog_product_entity SET price = missing"));
+        var waiting = reads.query(Statement.of(price));
         assertEquals(true, answer(refused.transform(result -> Future.succeededFuture(result.failed()))));
         assertEquals(1, answer(waiting).size());
         shop.execute("UPDATE @PREFIX@catalog_product_entity SET price = 77");
         assertEquals(
                 77,
-                answer(reads.query(price)).iterator().next().getBigDecimal(0).intValue(),
+                answer(reads.query(Statement.of(price)))
+                        .iterator()
+                        .next()
+                        .getBigDecimal(0)
+                        .intValue(),
                 "it sees what is new");
     }
 }

@@ -13,6 +13,7 @@ import io.github.indexercoordinator.magento.install.ShopDatabase;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.store.link.MysqlAddress;
 import io.github.indexercoordinator.store.link.MysqlReads;
+import io.github.indexercoordinator.store.link.MysqlSession.Statement;
 import io.github.indexercoordinator.store.records.MemoryRecordStore;
 import io.github.indexercoordinator.store.records.SharedRecords;
 import io.github.indexercoordinator.testing.MariadbProcess;
@@ -124,7 +125,7 @@ final class CronMonitorIT {
     @ParameterizedTest
     @ValueSource(strings = {"+09:00", "-08:00"})
     void cronStallIsFoundInAnyTimeZone(String zone) throws Exception {
-        answer(reads.change("SET time_zone = '" + zone + "'"));
+        answer(reads.change(Statement.of("SET time_zone = '" + zone + "'")));
         insert("mail", "running", 16);
         insert("mail", "pending", 1, -1);
         insert("wrong_clock", "success", -600);

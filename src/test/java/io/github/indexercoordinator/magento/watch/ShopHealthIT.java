@@ -1,11 +1,14 @@
 package io.github.indexercoordinator.magento.watch;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.config.TlsSettings;
 import io.github.indexercoordinator.magento.install.ShopDatabase;
+import io.github.indexercoordinator.magento.plan.IndexerState;
 import io.github.indexercoordinator.magento.plan.ShopJobs;
+import io.github.indexercoordinator.magento.plan.StatesInDatabase;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.store.link.MysqlAddress;
@@ -16,14 +19,18 @@ import io.github.indexercoordinator.testing.VirtualFleet;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when an invalid index is reported as a problem. */
 @Tag("gate")
@@ -105,7 +112,25 @@ final class ShopHealthIT {
                 .formatted(status, now, index));
     }
 
-    private List<Problem> invalidIndexes(VirtualFleet fleet) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"o'brien", "partner_feed\\"})
+    void stateOfAnIndexerWithAnyIdIsReadAndReset(String id) throws Exception {
+        shop.execute("INSERT INTO m2_indexer_state (indexer_id, status, updated) VALUES (X'%s', 'working', NOW())"
+                .formatted(HexFormat.of().formatHex(id.getBytes(UTF_8))));
+        StatesInDatabase states = new StatesInDatabase(database());
+
+        answer(states.unmark(answer(states.readIndexers(Set.of(id, RULE))), Map.of()));
+        assertThat(answer(states.readIndexers(Set.of(id))).values())
+                .singleElement()
+                .matches(IndexerState::invalid);
+
+        shop.execute("UPDATE m2_indexer_state SET status = 'valid'");
+        answer(states.invalidate(List.of(id), List.of("valid")));
+        assertThat(shop.query("SELECT COUNT(*) FROM m2_indexer_state WHERE status = 'invalid'"))
+                .containsExactly("1");
+    }
+
+    private ShopDatabase database() {
         MysqlReads reads = new MysqlReads(
                 vertx,
                 new MysqlAddress(
@@ -115,9 +140,13 @@ final class ShopHealthIT {
                         Duration.ofSeconds(5),
                         Duration.ofMinutes(1),
                         "test"));
+        return new ShopDatabase(reads::query, reads::change, "m2_");
+    }
+
+    private List<Problem> invalidIndexes(VirtualFleet fleet) throws Exception {
         ShopHealth health = new ShopHealth(
                 new ShopJobs(fleet.configuration("web1"), fleet.operations()::status),
-                Optional.of(new ShopDatabase(reads::query, reads::change, "m2_")),
+                Optional.of(database()),
                 Duration.ofMinutes(3));
         return answer(health.read(fleet.wallClock().instant())).stream()
                 .filter(problem -> problem.is(ProblemKind.INDEX_INVALID))

@@ -16,6 +16,7 @@ import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.store.StoreHealth;
 import io.github.indexercoordinator.store.link.MysqlAddress;
 import io.github.indexercoordinator.store.link.MysqlReads;
+import io.github.indexercoordinator.store.link.MysqlSession.Statement;
 import io.github.indexercoordinator.store.link.PacedAccepts;
 import io.github.indexercoordinator.store.records.MysqlRecordStore;
 import io.github.indexercoordinator.store.records.RecordStore;
@@ -136,13 +137,18 @@ abstract class MysqlFaultContract {
         MysqlReads reads = closedWith(vertx, new MysqlReads(vertx, address(uri())), MysqlReads::close);
         long session = retryUntilSuccess(() -> sessionId(reads));
         admin.query("LOCK TABLES state WRITE");
-        assertThatThrownBy(() -> answer(reads.change("UPDATE state SET n = 1"))).hasMessageContaining("1205");
-        assertThatThrownBy(() -> answer(reads.query("SELECT n FROM state"))).hasMessageContaining("1205");
+        assertThatThrownBy(() -> answer(reads.change(Statement.of("UPDATE state SET n = 1"))))
+                .hasMessageContaining("1205");
+        assertThatThrownBy(() -> answer(reads.query(Statement.of("SELECT n FROM state"))))
+                .hasMessageContaining("1205");
         assertThat(sessionId(reads)).isEqualTo(session);
     }
 
     private static long sessionId(MysqlReads reads) {
-        return answer(reads.query("SELECT CONNECTION_ID()")).iterator().next().getLong(0);
+        return answer(reads.query(Statement.of("SELECT CONNECTION_ID()")))
+                .iterator()
+                .next()
+                .getLong(0);
     }
 
     @Test
@@ -191,7 +197,8 @@ abstract class MysqlFaultContract {
             MysqlReads shop = closedWith(vertx, new MysqlReads(vertx, address(uri())), MysqlReads::close);
 
             assertThat(answer(open(uri()).write(holdWithGroups(1))).applied()).isTrue();
-            assertThat(answer(shop.change("UPDATE state SET n = 1 WHERE n = 2")).rowCount())
+            assertThat(answer(shop.change(Statement.of("UPDATE state SET n = 1 WHERE n = 2")))
+                            .rowCount())
                     .isZero();
         } finally {
             admin.query("SET GLOBAL sql_safe_updates = 0");
@@ -279,7 +286,7 @@ abstract class MysqlFaultContract {
             List<Future<?>> writes = List.of(
                     store.write(new Write(PRICE, "", "{}", "a", "a", TTL, Optional.empty())),
                     records.write("node", new RecordStore.Entry("web1", 1, "{}", TTL), 0),
-                    shop.change("INSERT INTO state VALUES (1)"));
+                    shop.change(Statement.of("INSERT INTO state VALUES (1)")));
             assertThat(writes)
                     .allSatisfy(write -> assertThatThrownBy(() -> answer(write)).hasMessageContaining("read_only"));
             eventually("down", this::isDown);
