@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron;
 
+use IndexerCoordinator\Cron\Shop\CronLocks;
 use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
@@ -16,6 +17,11 @@ use IndexerCoordinator\Cron\View\ViewsPass;
 // Arguments: [--views-only] [--keep-unchanged-listings] [--after-crash] [--died=BASE64] [--died-in=VIEW]
 //            [INDEXER=BACKLOG_LIMIT]...
 Pass::run(static function (Shop $shop, array $given, PassReport $report): Pass|bool {
+    if (!(new CronLocks($shop))->exclude(Shop::UPDATE_VIEWS)) {
+        $report->markDeferred();
+        echo "deferred, because Magento's cron is updating the views; remove the index group from the crontab\n";
+        return true;
+    }
     $arguments = array_slice($_SERVER['argv'], 1);
     $limits = [];
     foreach (preg_grep('/=\d+$/', $arguments) ?: [] as $argument) {

@@ -5,6 +5,7 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Cron\Extension;
 
 use IndexerCoordinator\Cron\Purge\CachePurger;
+use IndexerCoordinator\Cron\Shop\CronLocks;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Magento\Cron\Model\Schedule;
 use Magento\Framework\App\Config\ScopeConfigInterface;
@@ -74,8 +75,7 @@ final class ExtensionJobs
 
     private function run(string $code, int $due): void
     {
-        // Cron's own lock for this job, in case a server still has the group in its crontab.
-        $name = 'CRON_' . md5("index_$code");
+        $name = CronLocks::nameOf($code);
         $locks = $this->shop->objects->get(LockManagerInterface::class);
         if (!$locks->lock($name, 0)) {
             throw new RuntimeException("not started, because another process holds its lock $name");

@@ -13,6 +13,7 @@ use IndexerCoordinator\Cron\Repair\RulePrices;
 use IndexerCoordinator\Cron\Search\RejectedProducts;
 use IndexerCoordinator\Cron\Search\SearchWrites;
 use IndexerCoordinator\Cron\Shop\ApplicationLocks;
+use IndexerCoordinator\Cron\Shop\CronLocks;
 use IndexerCoordinator\Cron\Shop\Pass;
 use IndexerCoordinator\Cron\Shop\PassReport;
 use IndexerCoordinator\Cron\Shop\Shop;
@@ -29,6 +30,7 @@ final class InvalidIndexes
 
     private RebuildPurges $purges;
     private ApplicationLocks $locks;
+    private CronLocks $cronLocks;
     private GroupLocks $groupLocks;
     private PendingRebuilds $pending;
     private OutdatedIndexes $outdated;
@@ -47,6 +49,7 @@ final class InvalidIndexes
     {
         $this->group = array_values(array_intersect(array_keys($shop->indexers()), $ids));
         $this->locks = new ApplicationLocks($shop);
+        $this->cronLocks = new CronLocks($shop);
         $this->groupLocks = new GroupLocks($shop, $this->locks, $this->group);
         $this->purges = new RebuildPurges($shop, $report);
         $this->pending = new PendingRebuilds($shop);
@@ -141,6 +144,10 @@ final class InvalidIndexes
     /** @param array<string> $sources */
     private function rebuildInTurn(string $id, array $sources): void
     {
+        if (!$this->cronLocks->exclude(Shop::REINDEX_INVALID)) {
+            $this->deferForCron($id);
+            return;
+        }
         $this->blocker ??= $this->groupLocks->acquireFor($id);
         if ($this->blocker !== null) {
             $this->deferForLock($id, $this->blocker);
@@ -152,6 +159,13 @@ final class InvalidIndexes
             $this->results[$id] = $this->rebuild($id);
             $this->outdated->invalidateReady();
         }
+    }
+
+    private function deferForCron(string $id): void
+    {
+        $this->pending->noteDue($id);
+        $this->report->markDeferred();
+        echo "$id: deferred, because Magento's cron is rebuilding; remove the index group from the crontab\n";
     }
 
     private function deferForLock(string $id, string $locked): void

@@ -32,6 +32,7 @@ final class Pass
             echo "[indexer-coordinator-pass:connected]\n";
             $report = new PassReport($shop->database, self::option('flag'), self::option('pass'));
             Shop::onShutdown($report->sendIfDying(...));
+            (new DeadSessions($shop))->replace(array_filter(explode(',', self::option('locks'))));
             $given = self::option('state');
             $next = $task($shop, $given ? json_decode(gzuncompress(base64_decode($given)), true) : [], $report);
             if (is_bool($next)) {

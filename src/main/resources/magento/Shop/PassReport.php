@@ -74,7 +74,7 @@ final class PassReport
         $this->results['heldRebuilds'] = $rebuilt;
     }
 
-    /** A rebuild is left for a later run, because another process holds an application lock. */
+    /** The work is left for a later run, because another process holds an application lock or cron's lock. */
     public function markDeferred(): void
     {
         $this->results['deferred'] = true;

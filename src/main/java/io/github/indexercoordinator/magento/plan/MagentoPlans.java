@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * Chooses the plan for each run on a Magento node. Commands that it does not recognize are judged by their exit code.
@@ -59,14 +60,16 @@ public record MagentoPlans(
     private RunPlan commands(RunStart run, IndexerSettings settings, ShopJobs current, IndexerStates states) {
         IndexSources sources = IndexSources.of(current.configuration());
         if (settings.updatesViews()) {
-            ViewsPlan plan =
-                    new ViewsPlan(run, settings.command(), current.indexers(), viewSettings(current), states, reported);
+            ViewsPlan plan = new ViewsPlan(
+                    run, settings.command(), current.indexers(), viewSettings(settings, current), states, reported);
             Map<String, String> views = new HashMap<>(current.views());
             sources.indexes().forEach(index -> views.putIfAbsent(index, index));
             return new ViewTracker(plan, run, views);
         }
         if (settings.runsExtensionJobs()) {
-            return new ExtensionJobsPlan(settings.command(), new Passes(run.indexer(), states));
+            List<String> command = new ArrayList<>(settings.command());
+            command.add(locksOption(settings, current));
+            return new ExtensionJobsPlan(command, new Passes(run.indexer(), states));
         }
         RunPlan plan = ReindexCommand.in(settings.command())
                 .map(command -> RunPlan.deferred(interpreter(settings, command, current)
@@ -78,8 +81,16 @@ public record MagentoPlans(
                 .orElse(plan);
     }
 
-    private static List<String> viewSettings(ShopJobs current) {
-        List<String> arguments = new ArrayList<>();
+    /** Names the run's locks for {@code DeadSessions.php}. The prefix keeps different fleets apart. */
+    private static String locksOption(IndexerSettings settings, ShopJobs current) {
+        String fleet = current.configuration().names();
+        return settings.lockNames().stream()
+                .map(lock -> fleet + "." + lock)
+                .collect(Collectors.joining(",", "--locks=", ""));
+    }
+
+    private static List<String> viewSettings(IndexerSettings settings, ShopJobs current) {
+        List<String> arguments = new ArrayList<>(List.of(locksOption(settings, current)));
         if (current.configuration().magentoKeepsUnchangedListings()) {
             arguments.add("--keep-unchanged-listings");
         }
@@ -125,6 +136,8 @@ public record MagentoPlans(
             ShopJobs current,
             IndexerStates states) {
         boolean replacesCron = run.onlyInvalid();
+        Optional<List<String>> script =
+                php.map(words -> PhpScript.REINDEX_INVALID.command(words, List.of(locksOption(settings, current))));
         RunPlan plan = new ReindexPlan(
                 run,
                 command,
@@ -132,7 +145,7 @@ public record MagentoPlans(
                 current.configuration()::reindexes,
                 current::lastRuns,
                 states,
-                replacesCron ? php : Optional.empty(),
+                replacesCron ? script : Optional.empty(),
                 clock,
                 random);
         // The script that replaces cron records its own checkpoints.

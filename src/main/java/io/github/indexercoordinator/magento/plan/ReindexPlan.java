@@ -47,7 +47,7 @@ final class ReindexPlan implements RunPlan {
     private final Function<String, List<String>> builds;
     private final Function<Set<String>, Future<List<RunInfo>>> lastRuns;
     private final IndexerStates states;
-    private final Optional<List<String>> cronInterpreter;
+    private final Optional<List<String>> script;
     private final InstantSource clock;
     private final RandomGenerator random;
 
@@ -75,8 +75,7 @@ final class ReindexPlan implements RunPlan {
      * @param related the indexers that the job builds, and those whose jobs its group locks keep from running
      * @param builds the indexers that Magento rebuilds in a reindex of the given indexer
      * @param lastRuns reads the last run of each given job that is idle; never fails
-     * @param cronInterpreter if present, the PHP command that runs {@code reindex-invalid.php} instead of {@code
-     *     command}
+     * @param script if present, the command that runs {@code reindex-invalid.php} instead of {@code command}
      */
     ReindexPlan(
             RunStart run,
@@ -85,7 +84,7 @@ final class ReindexPlan implements RunPlan {
             Function<String, List<String>> builds,
             Function<Set<String>, Future<List<RunInfo>>> lastRuns,
             IndexerStates states,
-            Optional<List<String>> cronInterpreter,
+            Optional<List<String>> script,
             InstantSource clock,
             RandomGenerator random) {
         this.run = run;
@@ -94,7 +93,7 @@ final class ReindexPlan implements RunPlan {
         this.builds = builds;
         this.lastRuns = lastRuns;
         this.states = states;
-        this.cronInterpreter = cronInterpreter;
+        this.script = script;
         this.clock = clock;
         this.random = random;
         passes = new Passes(run.indexer(), states);
@@ -134,7 +133,7 @@ final class ReindexPlan implements RunPlan {
      * limit, unless the indexer is marked as working.
      */
     private boolean commandWouldMeetLock() {
-        if (cronInterpreter.isPresent() || !command.isReindex()) {
+        if (script.isPresent() || !command.isReindex()) {
             return false;
         }
         if (command.ids().isEmpty()) {
@@ -183,7 +182,7 @@ final class ReindexPlan implements RunPlan {
     private Future<Next> repair(Map<String, IndexerState> indexers, Map<String, IndexerState> views) {
         // The PHP script is exempt from this check: it finds the invalid indexes itself, and also completes interrupted
         // purges.
-        if (required.isPresent() && cronInterpreter.isEmpty()) {
+        if (required.isPresent() && script.isEmpty()) {
             if (isLockedByOthers()) {
                 return Future.succeededFuture(deferred());
             }
@@ -232,12 +231,12 @@ final class ReindexPlan implements RunPlan {
         signs = new OutputSigns();
         begun = clock.instant();
         passes = new Passes(run.indexer(), states);
-        return new Next.Command(cronInterpreter.isPresent() ? passes.begin(words()) : words(), delay);
+        return new Next.Command(script.isPresent() ? passes.begin(words()) : words(), delay);
     }
 
     private List<String> words() {
-        return cronInterpreter
-                .map(php -> PhpScript.REINDEX_INVALID.command(php, scriptArguments()))
+        return script.map(start -> Stream.concat(start.stream(), scriptArguments().stream())
+                        .toList())
                 .orElse(pollingStatus ? command.status() : command.words());
     }
 
@@ -257,7 +256,7 @@ final class ReindexPlan implements RunPlan {
 
     @Override
     public Future<Next> ended(int exitCode) {
-        if (cronInterpreter.isPresent()) {
+        if (script.isPresent()) {
             return signs.all().contains(OutputSigns.Sign.CRON_DISABLED) ? cronJobEnded(exitCode) : passEnded(exitCode);
         }
         if (pollingStatus) {

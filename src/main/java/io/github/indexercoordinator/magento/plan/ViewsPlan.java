@@ -143,6 +143,9 @@ final class ViewsPlan implements RunPlan {
         if (results.view().isPresent()) {
             return done(died(exitCode, results.view().get(), results.error()));
         }
+        if (next.isEmpty() && exitCode == 0 && results.deferred()) {
+            return done(new RunResult(0, false, Verdict.MAGENTO_LOCKED.detail(), List.of()).asDeferred());
+        }
         if (next.isEmpty()) {
             return done(exitCode);
         }

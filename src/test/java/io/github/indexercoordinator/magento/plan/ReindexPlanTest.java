@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.plan;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -17,6 +18,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +43,7 @@ final class ReindexPlanTest {
     private CronJobs jobs = new CronJobs(2, 0, false, "");
     private HeldLocks held = HeldLocks.NONE;
     private boolean readOnly;
-    private Optional<List<String>> cronInterpreter = Optional.empty();
+    private Optional<List<String>> script = Optional.empty();
     private String source = "redis";
     private List<RunInfo> lastRuns = List.of();
 
@@ -84,7 +86,7 @@ final class ReindexPlanTest {
                 id -> id.equals("price") ? List.of("price", "search") : List.of(id),
                 others -> Future.succeededFuture(lastRuns),
                 new Shop(),
-                cronInterpreter,
+                script,
                 Clock.fixed(NOW, ZoneOffset.UTC),
                 new Random(1));
     }
@@ -209,7 +211,7 @@ final class ReindexPlanTest {
     @Test
     void rebuildPassThatDiesIsRestartedOnce() {
         source = TriggerOrigin.REINDEX_REQUIRED.source();
-        cronInterpreter = Optional.of(List.of("php8.3"));
+        script = Optional.of(PhpScript.REINDEX_INVALID.command(List.of("php8.3"), List.of()));
         ReindexPlan plan = plan(RunInfo.NONE);
         assertThat(words(plan.begin().result())).startsWith("php8.3", "-r");
         assertThat(words(plan.ended(137).result())).startsWith("php8.3", "-r");
@@ -342,10 +344,23 @@ final class ReindexPlanTest {
     }
 
     @Test
+    void viewUpdateThatMeetsCronIsDeferred() {
+        ViewsPlan plan = new ViewsPlan(run(RunInfo.NONE), List.of("php"), Set.of(), List.of(), new Shop(), () -> {});
+        assertThat(words(plan.begin().result())).startsWith("php");
+        String results = Base64.getEncoder().encodeToString("{\"deferred\":true}".getBytes(UTF_8));
+        plan.onOutput(RunPlan.CONTROL_PREFIX + "last 1 " + results + "]");
+
+        RunResult result = ((Next.Done) plan.ended(0).result()).result();
+
+        assertThat(result.deferred()).isTrue();
+        assertThat(result.detail()).contains("magento-locked");
+    }
+
+    @Test
     void runWhosePassDoesNotReportStillListsItsRepairs() {
         views.put("price", new IndexerState("working", "2026-11-30 09:59:00"));
         states.putAll(views);
-        cronInterpreter = Optional.of(List.of("php"));
+        script = Optional.of(PhpScript.REINDEX_INVALID.command(List.of("php"), List.of()));
         RunPlan update = new ViewsPlan(run(killed()), List.of("php"), Set.of("price"), List.of(), new Shop(), () -> {});
 
         assertThat(List.of(update, plan(killed()))).allSatisfy(plan -> {
