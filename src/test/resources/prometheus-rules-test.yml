@@ -121,3 +121,42 @@ tests:
       - expr: count(ALERTS{alertname=~"IndexerNoSuccess|IndexerNeverSucceeded",alertstate="firing"}) or vector(0)
         eval_time: 27h
         exp_samples: [{ labels: '{}', value: 2 }]
+  - interval: 1m
+    name: a failed scrape of web1 and a gap in the scrapes of web2 repeat no old event
+    input_series:
+      - { series: 'up{job="indexer-coordinator",instance="web1"}', values: '1x99 0 1x100' }
+      - { series: 'process_uptime_seconds{instance="web1"}', values: '0+60x99 stale 6060+60x100' }
+      - { series: 'indexer_lock_lost_total{cause="taken",indexer="price",instance="web1"}', values: '1x99 stale 1x100' }
+      - { series: 'indexer_lock_skipped_total{reason="given-up",indexer="price",instance="web1"}', values: '1x99 stale 1x100' }
+      - { series: 'indexer_run_seconds_count{outcome="failed",indexer="price",instance="web1"}', values: '1x99 stale 1x100' }
+      - { series: 'up{job="indexer-coordinator",instance="web2"}', values: '1x90 _x10 1x100' }
+      - { series: 'process_uptime_seconds{instance="web2"}', values: '0+60x90 _x10 6060+60x100' }
+      - { series: 'indexer_lock_lost_total{cause="taken",indexer="stock",instance="web2"}', values: '1x90 _x10 1x100' }
+      - { series: 'indexer_lock_skipped_total{reason="given-up",indexer="stock",instance="web2"}', values: '1x90 _x10 1x100' }
+      - { series: 'indexer_run_seconds_count{outcome="failed",indexer="stock",instance="web2"}', values: '1x90 _x10 1x100' }
+    promql_expr_test:
+      - expr: count(count_over_time(ALERTS{alertname=~"IndexerLockLost|IndexerGivenUp|IndexerFailing"}[2h])) or vector(0)
+        eval_time: 200m
+        exp_samples: [{ labels: '{}', value: 0 }]
+  - interval: 1m
+    name: a first event fires on a node that has just started, and on an old one
+    input_series:
+      - { series: 'up{job="indexer-coordinator",instance="web1"}', values: '0x99 1x20' }
+      - { series: 'process_uptime_seconds{instance="web1"}', values: '_x100 30+60x20' }
+      - { series: 'indexer_lock_skipped_total{reason="given-up",indexer="price",instance="web1"}', values: '_x100 1x20' }
+      - { series: 'up{job="indexer-coordinator",instance="web2"}', values: '1x120' }
+      - { series: 'process_uptime_seconds{instance="web2"}', values: '0+60x120' }
+      - { series: 'indexer_lock_skipped_total{reason="given-up",indexer="stock",instance="web2"}', values: '_x100 1x20' }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="IndexerGivenUp"})
+        eval_time: 105m
+        exp_samples: [{ labels: '{}', value: 2 }]
+  - interval: 1m
+    name: a failed scrape of the only node does not make the job fail
+    input_series:
+      - { series: 'indexer_run_seconds_count{outcome="failed",indexer="price",instance="web1"}', values: '0x70 1x18 stale 1x9' }
+      - { series: 'indexer_last_success_timestamp_seconds{indexer="price",instance="web1"}', values: '0+60x89 stale 5460+60x9' }
+    promql_expr_test:
+      - expr: count(count_over_time(ALERTS{alertname="IndexerFailing"}[30m])) or vector(0)
+        eval_time: 100m
+        exp_samples: [{ labels: '{}', value: 0 }]
