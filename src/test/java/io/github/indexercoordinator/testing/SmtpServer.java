@@ -6,11 +6,14 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
@@ -23,6 +26,9 @@ public final class SmtpServer implements AutoCloseable {
     private final Mode mode;
     private final SSLContext context;
     private final MockServer server;
+
+    private volatile Duration refusalDelay = Duration.ZERO;
+    private volatile Optional<String> refusedText = Optional.empty();
 
     /** How connections are encrypted. */
     public enum Mode {
@@ -51,6 +57,16 @@ public final class SmtpServer implements AutoCloseable {
         recipientReplies.put(address, reply);
     }
 
+    /** Delays each refusal of a recipient, as Exchange does. */
+    public void delayRefusals(Duration delay) {
+        refusalDelay = delay;
+    }
+
+    /** Refuses each mail that contains this text, as a content filter does. */
+    public void refuseContent(String text) {
+        refusedText = Optional.of(text);
+    }
+
     /** The header and body lines of all mails. */
     public List<String> content() {
         return List.copyOf(content);
@@ -76,6 +92,8 @@ public final class SmtpServer implements AutoCloseable {
             String response = recipientReplies.getOrDefault(recipient, response(line, encrypted));
             if (!recipient.isEmpty() && response.startsWith("250")) {
                 recipients.add(recipient);
+            } else if (!recipient.isEmpty()) {
+                LockSupport.parkNanos(refusalDelay.toNanos());
             }
             reply(socket, response);
             if (line.equals("STARTTLS")) {
@@ -85,6 +103,10 @@ public final class SmtpServer implements AutoCloseable {
             if (line.equals("DATA")) {
                 List<String> mail =
                         input.lines().takeWhile(text -> !text.equals(".")).toList();
+                if (refusedText.filter(String.join("", mail)::contains).isPresent()) {
+                    reply(socket, "550 5.7.1 content rejected");
+                    continue;
+                }
                 content.addAll(mail);
                 mail.stream()
                         .filter(text -> text.startsWith("Subject: "))

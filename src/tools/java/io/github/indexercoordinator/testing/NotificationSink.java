@@ -12,10 +12,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 
 /** An HTTP server and an SMTP server on loopback that record what they receive. */
 public final class NotificationSink implements AutoCloseable {
+    /** The path {@code /firewall} refuses each request that contains this text. */
+    public static final String FILTERED = "SQLSTATE";
+
     private final HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final GreenMail smtp = smtpServer();
     private final List<Request> requests = new CopyOnWriteArrayList<>();
@@ -27,6 +32,7 @@ public final class NotificationSink implements AutoCloseable {
         http.createContext("/broken", exchange -> reply(exchange, 500));
         http.createContext("/moved", exchange -> reply(exchange, 302));
         http.createContext("/silent", exchange -> {});
+        http.createContext("/slow", this::receiveSlowly);
         http.start();
         smtp.start();
         smtp.setUser("sender@example.com", "sender", "a+b/c");
@@ -39,11 +45,27 @@ public final class NotificationSink implements AutoCloseable {
     }
 
     private void receive(HttpExchange exchange) throws IOException {
-        requests.add(new Request(
+        Request request = new Request(
                 exchange.getRequestURI().toString(),
                 String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")),
-                new JsonObject(new String(exchange.getRequestBody().readAllBytes(), UTF_8))));
+                new JsonObject(new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
+        if (request.uri().startsWith("/firewall") && request.body().encode().contains(FILTERED)) {
+            reply(exchange, 403);
+            return;
+        }
+        requests.add(request);
         reply(exchange, 200);
+    }
+
+    /** Takes as long as a distant service, but serves any number of requests at once. */
+    private void receiveSlowly(HttpExchange exchange) {
+        CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS).execute(() -> {
+            try {
+                receive(exchange);
+            } catch (IOException closed) {
+                exchange.close();
+            }
+        });
     }
 
     private static void reply(HttpExchange exchange, int status) throws IOException {

@@ -113,12 +113,24 @@ record Channel(
                 : new Channel(idOf(id + earlier), name, readByPeople, smallestBatch, transport, mail);
     }
 
-    /** Sends a message. Never throws; the future fails with a {@link DeliveryException}. */
+    /**
+     * Sends a message. If the target refuses it, sends it again without job output, which a content filter may have
+     * rejected. Never throws; the future fails with a {@link DeliveryException}.
+     */
     Future<Optional<String>> send(Notification message) {
+        return attempt(message).recover(cause -> {
+            Notification bare = message.withoutOutput();
+            if (DeliveryException.isRefusal(cause) && !bare.equals(message)) {
+                return attempt(bare);
+            }
+            return Future.failedFuture(cause);
+        });
+    }
+
+    private Future<Optional<String>> attempt(Notification message) {
         return Future.succeededFuture(message)
                 .compose(transport)
-                .recover(cause -> Future.failedFuture(
-                        new DeliveryException(explain(cause), DeliveryException.retryAfterOf(cause))));
+                .recover(cause -> Future.failedFuture(DeliveryException.reworded(cause, explain(cause))));
     }
 
     static String explain(Throwable cause) {

@@ -39,14 +39,15 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
         DaemonThreads.start("notify-command", () -> {
             try {
                 run(message, result);
-            } catch (IOException | InterruptedException | RuntimeException e) {
+            } catch (DeliveryException | IOException | InterruptedException | RuntimeException e) {
                 result.completeExceptionally(e);
             }
         });
         return Future.fromCompletionStage(result, vertx.getOrCreateContext());
     }
 
-    private void run(JsonObject message, CompletableFuture<Void> result) throws IOException, InterruptedException {
+    private void run(JsonObject message, CompletableFuture<Void> result)
+            throws DeliveryException, IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(NodeVariables::isPrivate);
         CallerLocale.restore(builder.environment());
@@ -68,7 +69,7 @@ record CommandTransport(Vertx vertx, List<String> command, UnaryOperator<String>
         vertx.cancelTimer(timer);
         if (exitCode != 0) {
             String line = Timeouts.complete(error, "", ERROR_WAIT).join();
-            throw new IOException("exit code " + exitCode + (line.isEmpty() ? "" : ": " + line));
+            throw DeliveryException.refusal("exit code " + exitCode + (line.isEmpty() ? "" : ": " + line));
         }
         result.complete(null);
     }

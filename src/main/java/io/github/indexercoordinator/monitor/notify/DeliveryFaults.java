@@ -29,7 +29,7 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
     private static final Duration BYPASS_SHOWN = Duration.ofHours(1);
 
     enum Kind {
-        /** The most recent attempt failed, on whichever node. */
+        /** The most recent attempt at a message failed, on whichever node. */
         FAILING,
         /** One node failed to deliver a message, and a different node then delivered it. */
         BYPASSED,

@@ -37,6 +37,10 @@ record FailedRun(String id, Duration duration, Optional<Integer> exitCode, List<
         return new FailedRun(end.run().runId(), end.duration(), end.exitCode(), last);
     }
 
+    FailedRun withoutOutput() {
+        return new FailedRun(id, duration, exitCode, List.of());
+    }
+
     /** The form in shared records and in the webhook's document. */
     JsonObject toJson() {
         return new JsonObject()

@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -40,6 +41,8 @@ import java.util.stream.Stream;
  * @param mask hides the other known secrets in a reply
  */
 record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
+    private static final Set<Integer> TEMPORARY_CLIENT_ERRORS = Set.of(408, 429);
+
     private static final Pattern URL =
             Pattern.compile("(?<scheme>[^:]+://)(?:(?<user>[^/?#]*)@)?(?<host>[^/?#]*)(?<rest>[^#]*).*");
     private static final int MAX_REPLY_BYTES = 4_096;
@@ -98,9 +101,10 @@ record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
 
     private static Throwable nameProxy(Throwable cause, RequestOptions options) {
         return Optional.ofNullable(options.getProxyOptions())
-                .<Throwable>map(proxy -> new DeliveryException(
-                        Channel.explain(cause) + " (through the proxy " + proxy.getHost() + ":" + proxy.getPort() + ")",
-                        DeliveryException.retryAfterOf(cause)))
+                .<Throwable>map(proxy -> DeliveryException.reworded(
+                        cause,
+                        Channel.explain(cause) + " (through the proxy " + proxy.getHost() + ":" + proxy.getPort()
+                                + ")"))
                 .orElse(cause);
     }
 
@@ -124,13 +128,18 @@ record HttpPost(Vertx vertx, Proxies proxies, UnaryOperator<String> mask) {
     }
 
     private static Future<String> judge(HttpClientResponse response, String excerpt) {
-        return response.statusCode() / 100 == 2
-                ? Future.succeededFuture(excerpt)
-                : Future.failedFuture(new DeliveryException(
-                        "HTTP status " + response.statusCode() + (excerpt.isEmpty() ? "" : ": " + excerpt),
-                        Optional.ofNullable(response.getHeader("Retry-After"))
-                                .map(HttpPost::retryAfter)
-                                .orElse(Duration.ZERO)));
+        int status = response.statusCode();
+        if (status / 100 == 2) {
+            return Future.succeededFuture(excerpt);
+        }
+        String error = "HTTP status " + status + (excerpt.isEmpty() ? "" : ": " + excerpt);
+        Duration wait = Optional.ofNullable(response.getHeader("Retry-After"))
+                .map(HttpPost::retryAfter)
+                .orElse(Duration.ZERO);
+        if (status / 100 == 4 && !TEMPORARY_CLIENT_ERRORS.contains(status) && wait.isZero()) {
+            return Future.failedFuture(DeliveryException.refusal(error));
+        }
+        return Future.failedFuture(new DeliveryException(error, wait));
     }
 
     /** Parses a {@code Retry-After} header, which holds a number of seconds or a date. */

@@ -386,6 +386,12 @@ final class Incident {
         notBefore = now;
     }
 
+    /** Whether the last attempt has failed, and a message is still waiting for its retry. */
+    boolean awaitsRetry(Instant now) {
+        return retryDelay.compareTo(FIRST_RETRY_DELAY) > 0
+                && due(Collections.max(List.of(now, notBefore)), Duration.ZERO).isPresent();
+    }
+
     void undelivered(Instant now) {
         notBefore = now.plus(retryDelay);
         retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), MAX_RETRY_DELAY));

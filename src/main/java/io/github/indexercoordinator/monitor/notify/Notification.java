@@ -32,6 +32,17 @@ record Notification(Status status, List<Item> items) {
      * @param run the details of the failed run that the problem is about, if they are stored
      */
     record Item(Problem problem, Optional<Ending> ending, Optional<FailedRun> run) {
+        private static final String OMITTED = "(omitted, because this target has refused a message with it)";
+
+        private Item withoutOutput() {
+            boolean hasLines =
+                    run.filter(failed -> !failed.lastLines().isEmpty()).isPresent();
+            if (problem.output().isEmpty() && !hasLines) {
+                return this;
+            }
+            return new Item(problem.withOutput(OMITTED), ending, run.map(FailedRun::withoutOutput));
+        }
+
         Optional<Resolution> resolution() {
             return ending.map(Ending::resolution);
         }
@@ -61,6 +72,10 @@ record Notification(Status status, List<Item> items) {
 
     static Notification opened(Problem problem) {
         return new Notification(Status.OPENED, List.of(new Item(problem, Optional.empty(), Optional.empty())));
+    }
+
+    Notification withoutOutput() {
+        return new Notification(status, items.stream().map(Item::withoutOutput).toList());
     }
 
     List<Problem> problems() {

@@ -366,7 +366,7 @@ final class TargetNotifier {
                 messages.map(message -> send(message, incidents)).toList();
         return Future.join(results).transform(done -> {
             if (done.succeeded()) {
-                onDelivered(results.get(0).result());
+                onDelivered(results.get(0).result(), incidents);
             } else {
                 onFailed(results.stream()
                         .filter(Future::failed)
@@ -398,9 +398,13 @@ final class TargetNotifier {
         });
     }
 
-    private void onDelivered(Optional<String> rejected) {
+    /** A delivery does not end the fault while the target has yet to accept an earlier message. */
+    private void onDelivered(Optional<String> rejected, Incidents incidents) {
+        Instant now = clock.instant();
         failures = 0;
-        faults = faults.delivered(node, rejected, clock.instant());
+        if (incidents.all().stream().noneMatch(incident -> incident.awaitsRetry(now))) {
+            faults = faults.delivered(node, rejected, now);
+        }
         channel.mail().ifPresent(mail -> noteWaitingMail(mail, Optional.empty()));
     }
 

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,10 +91,36 @@ final class DocumentedPayloadIT {
                         event -> event.getString("dedup_key"),
                         event -> event.getJsonObject("payload").getString("severity"),
                         event -> event.getJsonObject("payload").getString("summary"))
-                .containsExactly(
+                .containsExactlyInAnyOrder(
                         tuple("trigger", "failing/feed", "critical", FAILURE.summary()),
                         tuple("trigger", "hung/export", "warning", hung.summary()),
                         tuple("resolve", "failing/feed", "critical", FAILURE.summary()));
+    }
+
+    @Test
+    void pagerDutyScriptDeliversALargeBatchInTime() throws Exception {
+        List<Notification.Item> overdue = IntStream.range(0, 60)
+                .mapToObj(job -> Problem.critical(ProblemKind.OVERDUE, "job" + job, "It is overdue.", "Check cron"))
+                .map(problem -> item(problem, Optional.empty()))
+                .toList();
+
+        runScript("/slow", new Notification(Notification.Status.OPENED, overdue));
+
+        assertThat(sink.requests("/slow"))
+                .map(request -> request.body().getString("dedup_key"))
+                .hasSize(60)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void pagerDutyScriptFailsIfOneEventIsRefused() {
+        assumeTools();
+        Problem refused = Problem.critical(ProblemKind.FAILING, "a", NotificationSink.FILTERED, "Read the log");
+        List<Notification.Item> items = List.of(item(refused, Optional.empty()), item(FAILURE, Optional.empty()));
+
+        assertThatThrownBy(() -> runScript("/firewall", new Notification(Notification.Status.OPENED, items)))
+                .hasStackTraceContaining("exit code 22");
+        assertThat(sink.requests("/firewall")).hasSize(1);
     }
 
     @Test

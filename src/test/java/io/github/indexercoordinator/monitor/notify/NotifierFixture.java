@@ -38,6 +38,7 @@ abstract class NotifierFixture {
     final Set<String> brokenRelays = new HashSet<>();
     final Map<Instant, Runnable> timeouts = new HashMap<>();
     Predicate<Problem> wanted = problem -> true;
+    Predicate<Problem> filtered = problem -> false;
     Duration remind = NotifySettings.DEFAULT.remind();
     Resolution resolution = Resolution.RECOVERED;
     Optional<Duration> refusal = Optional.empty();
@@ -91,6 +92,9 @@ abstract class NotifierFixture {
             Promise<Optional<String>> result = Promise.promise();
             timeouts.put(now.plus(Channel.TIMEOUT), () -> result.fail("no response"));
             return result.future();
+        }
+        if (message.problems().stream().anyMatch(filtered)) {
+            return Future.failedFuture("content rejected");
         }
         if (refusal.isPresent()) {
             return Future.failedFuture(new DeliveryException("refused", refusal.get()));

@@ -21,6 +21,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class TargetNotifierTest extends NotifierFixture {
     @Test
+    void deliveryFaultStaysWhileAnAlertIsUndelivered() {
+        nodes.subList(1, nodes.size()).clear();
+        filtered = problem -> problem.subject().equals("feed");
+        pass(60, failing("feed", 1));
+
+        for (int second = 0; second < 300; second++) {
+            pass(1, failing("feed", 1), failing("backup", 1));
+            assertThat(faults()).hasSize(1);
+        }
+        assertThat(messages()).containsExactly("opened backup");
+
+        filtered = problem -> false;
+        pass(130, failing("feed", 1), failing("backup", 1));
+        assertThat(messages()).containsExactly("opened backup", "opened feed");
+        assertThat(faults()).isEmpty();
+    }
+
+    @Test
     void recoveryMailDoesNotClaimThatTheStoreWasDown() {
         pass(
                 48,
