@@ -69,6 +69,9 @@ return [
     'lock' => [
         'provider' => 'db'
     ],
+    'indexer' => [
+        'use_application_lock' => true
+    ],
     'cache_types' => [
         'config' => 1,
         'full_page' => 1

@@ -6,6 +6,7 @@ import io.github.indexercoordinator.cli.client.LookupTimeoutQuery;
 import io.github.indexercoordinator.cli.client.NodeTarget;
 import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.cli.log.LogSetup;
+import io.github.indexercoordinator.config.ApplicationLock;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
@@ -170,7 +171,12 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
         if (configuration.indexers().isEmpty()) {
             findings.add(Finding.warning("configuration", "no jobs are configured", "add them under jobs"));
         }
-        configuration.warnings().forEach(warning -> findings.add(Finding.warning("configuration", warning, "")));
+        Optional<ApplicationLock.Fault> lockFault = configuration.applicationLockFault();
+        lockFault.ifPresent(fault -> findings.add(Finding.problem("magento", fault.summary(), fault.remedy())));
+        configuration.warnings().stream()
+                .filter(warning ->
+                        !lockFault.map(ApplicationLock.Fault::message).equals(Optional.of(warning)))
+                .forEach(warning -> findings.add(Finding.warning("configuration", warning, "")));
         findings.addAll(PermissionChecks.of(configuration));
         return findings;
     }
@@ -192,6 +198,7 @@ final class DoctorCommand extends Subcommand implements Callable<Integer> {
 
     private static List<Finding> crontab(Configuration configuration) {
         if (configuration.magento().isEmpty()
+                || configuration.refusesIndexing()
                 || configuration.indexers().values().stream().noneMatch(IndexerSettings::updatesViews)) {
             return List.of();
         }

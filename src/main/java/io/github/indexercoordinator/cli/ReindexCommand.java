@@ -42,6 +42,11 @@ final class ReindexCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Configuration configuration = root.configuration();
+        if (configuration.refusesIndexing()) {
+            throw new CommandFailure(
+                    ExitCode.CONFIGURATION,
+                    configuration.applicationLockFault().orElseThrow().message());
+        }
         if (configuration.indexers().values().stream().noneMatch(IndexerSettings::updatesViews)) {
             throw new CommandFailure(
                     ExitCode.CONFIGURATION,

@@ -20,12 +20,14 @@ import org.slf4j.LoggerFactory;
 public final class EnvPhpFollower {
     private static final Logger LOG = LoggerFactory.getLogger(EnvPhpFollower.class);
     private static final String USER = "username";
+    private static final String TLS = "driver_options";
 
     private final LiveConfiguration live;
     private final ImportedDatabase imported;
     private final InstantSource clock;
     private List<String> changedConnection = List.of();
     private boolean prefixChanged;
+    private volatile ApplicationLock applicationLock = ApplicationLock.UNKNOWN;
     private volatile Optional<Change> change = Optional.empty();
 
     /**
@@ -37,11 +39,11 @@ public final class EnvPhpFollower {
      */
     public record Change(Path file, List<String> keys, Instant since, boolean passwordIsConfigured) {
         /**
-         * Whether a restarted node may use different lock tables than the running nodes. False if only the user has
-         * changed.
+         * Whether a restarted node may use different lock tables than the running nodes. False if only the user or
+         * the TLS options have changed.
          */
         public boolean isMove() {
-            return !keys.equals(List.of(USER));
+            return !List.of(USER, TLS).containsAll(keys);
         }
     }
 
@@ -70,6 +72,16 @@ public final class EnvPhpFollower {
         return change;
     }
 
+    /** Whether {@link #check} has found an application lock setting that the node has yet to apply. Does not block. */
+    public boolean hasNewApplicationLock() {
+        ApplicationLock found = applicationLock;
+        return found != ApplicationLock.UNKNOWN
+                && live.current()
+                        .magento()
+                        .filter(shop -> shop.applicationLock() != found)
+                        .isPresent();
+    }
+
     /**
      * Reads {@code env.php} and compares it. A value that cannot be evaluated now counts as unchanged since the last
      * check. Blocks.
@@ -82,6 +94,7 @@ public final class EnvPhpFollower {
             LOG.debug("keeping the current database settings: {}", unreadable.getMessage());
             return;
         }
+        applicationLock = reading.applicationLock();
         reading.database().ifPresent(this::maskNewPassword);
         // If the node started without a database, a new one is reported only once its password is known, because a
         // restarted node could not use it before then.
@@ -91,7 +104,7 @@ public final class EnvPhpFollower {
                 && reading.database().isPresent()) {
             Database database = reading.database().get();
             changedConnection = changedKeys(database);
-            if (changedConnection.isEmpty() && reading.passwordKnown()) {
+            if (isSameLogin() && reading.passwordKnown()) {
                 adopt(database.password());
             }
         }
@@ -121,7 +134,16 @@ public final class EnvPhpFollower {
         if (!current.user().equals(original.user())) {
             keys.add(USER);
         }
+        boolean isTlsKnown =
+                current.tls().map(Installation.DatabaseTls::isComplete).orElse(true);
+        if (isTlsKnown && !current.tls().equals(original.tls())) {
+            keys.add(TLS);
+        }
         return keys;
+    }
+
+    private boolean isSameLogin() {
+        return changedConnection.stream().allMatch(TLS::equals);
     }
 
     private static String address(Database database) {
@@ -152,7 +174,7 @@ public final class EnvPhpFollower {
             LOG.info("{} matches the node's database settings again", file());
             return;
         }
-        boolean passwordIsConfigured = !changedConnection.isEmpty() && !imported.supplies(Schema.MYSQL_PASSWORD);
+        boolean passwordIsConfigured = !isSameLogin() && !imported.supplies(Schema.MYSQL_PASSWORD);
         change = Optional.of(new Change(file(), List.copyOf(keys), clock.instant(), passwordIsConfigured));
         LOG.warn(
                 "{} has a new {}; the node keeps its database settings, and reports restart-required",

@@ -84,7 +84,11 @@ public final class IndexSources {
 
     /** Whether the job runs Magento's {@code index} cron group, which rebuilds whichever indexes are invalid. */
     public static boolean runsIndexCronGroup(IndexerSettings job) {
-        return INDEX_CRON_GROUP.matcher(String.join(" ", job.command())).find();
+        return runsIndexCronGroup(job.command());
+    }
+
+    static boolean runsIndexCronGroup(List<String> command) {
+        return INDEX_CRON_GROUP.matcher(String.join(" ", command)).find();
     }
 
     /** The indexes that every successful run of the job's command rebuilds. */

@@ -122,6 +122,24 @@ public record IndexerSettings(
         return GROUP + group;
     }
 
+    IndexerSettings disabled() {
+        return new IndexerSettings(
+                id,
+                command,
+                directory,
+                timeout,
+                ttl,
+                heartbeat,
+                minInterval,
+                killGrace,
+                environment,
+                groups,
+                whenBusy,
+                schedules,
+                whenBehind,
+                policy.disabled());
+    }
+
     /** Omits the environment, which may contain secrets. */
     @Override
     public String toString() {

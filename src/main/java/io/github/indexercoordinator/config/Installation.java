@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param groups the group of each discovered indexer, in Magento's order; empty if discovery was not requested
  * @param reindexes by indexer, all indexers that its {@code indexer:reindex} rebuilds
  * @param views the view id of each declared indexer
+ * @param applicationLock how it has set up the application lock
  * @param warnings messages for the operator
  */
 public record Installation(
@@ -27,6 +28,7 @@ public record Installation(
         Map<String, Optional<String>> groups,
         Map<String, List<String>> reindexes,
         Map<String, String> views,
+        ApplicationLock applicationLock,
         List<Warning> warnings) {
     /** The warning that {@code env.php} names no complete database and {@code mysql.uri} is not set either. */
     public static final String NO_DATABASE =
@@ -46,8 +48,21 @@ public record Installation(
      * @param name the database's name
      * @param user the login name
      * @param password the user's password
+     * @param tls empty if the shop connects without TLS
      */
-    public record Database(String host, String name, String user, Secret password) {
+    public record Database(String host, String name, String user, Secret password, Optional<DatabaseTls> tls) {
+        /**
+         * A database without TLS.
+         *
+         * @param host a host with an optional port, or the path of a Unix socket
+         * @param name the database's name
+         * @param user the login name
+         * @param password the user's password
+         */
+        public Database(String host, String name, String user, Secret password) {
+            this(host, name, user, password, Optional.empty());
+        }
+
         boolean usesSocket() {
             return host.startsWith("/");
         }
@@ -62,13 +77,26 @@ public record Installation(
     }
 
     /**
+     * The TLS options in the {@code driver_options} of the installation's database.
+     *
+     * @param settings the known options; a relative path starts at the installation's root
+     * @param isComplete false if an option is an expression that could not be evaluated
+     */
+    public record DatabaseTls(TlsSettings settings, boolean isComplete) {}
+
+    /**
      * The database settings that could be evaluated at one moment.
      *
      * @param database empty if its address or user is unknown
      * @param passwordKnown whether the password of {@code database} could be evaluated
      * @param tablePrefix empty if it is unknown
+     * @param applicationLock how the installation has set up the application lock
      */
-    public record DatabaseReading(Optional<Database> database, boolean passwordKnown, Optional<String> tablePrefix) {}
+    public record DatabaseReading(
+            Optional<Database> database,
+            boolean passwordKnown,
+            Optional<String> tablePrefix,
+            ApplicationLock applicationLock) {}
 
     /**
      * A Redis database that the installation uses.

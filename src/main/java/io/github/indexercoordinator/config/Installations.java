@@ -16,7 +16,19 @@ public interface Installations {
     Installation read(Path root, boolean discover) throws InstallationException;
 
     /**
-     * Reads only the database settings, without starting Magento. A node calls this once a minute, after an edit of
+     * Like {@link #read}, but finds the indexers only if the installation names a database.
+     *
+     * @param root the directory that contains {@code bin/magento}
+     * @return its settings and indexers
+     * @throws InstallationException if it cannot be read
+     */
+    default Installation readDiscoveringIfDatabase(Path root) throws InstallationException {
+        Installation found = read(root, /* discover= */ false);
+        return found.database().isPresent() ? read(root, /* discover= */ true) : found;
+    }
+
+    /**
+     * Reads only the database and lock settings, without starting Magento. A node calls this once a minute, after an edit of
      * {@code env.php}, and on a reload. Blocks.
      *
      * @param root the directory that contains {@code bin/magento}
@@ -26,6 +38,9 @@ public interface Installations {
     default Installation.DatabaseReading readDatabase(Path root) throws InstallationException {
         Installation found = read(root, /* discover= */ false);
         return new Installation.DatabaseReading(
-                found.database(), /* passwordKnown= */ true, found.database().map(known -> found.tablePrefix()));
+                found.database(),
+                /* passwordKnown= */ true,
+                found.database().map(known -> found.tablePrefix()),
+                found.applicationLock());
     }
 }

@@ -71,4 +71,27 @@ public record JobPolicy(
             /* warnOnOutput= */ false,
             Optional.empty(),
             List.of());
+
+    JobPolicy disabled() {
+        return new JobPolicy(
+                waitForChildren,
+                onInterrupt,
+                retries,
+                catchUp,
+                after,
+                nodes,
+                expectEvery,
+                ping,
+                hungAfter,
+                expectSchedules,
+                successCodes,
+                /* enabled= */ false,
+                description,
+                envFiles,
+                earlyTakeover,
+                maskFiles,
+                warnOnOutput,
+                failures,
+                requiredVariables);
+    }
 }

@@ -15,15 +15,11 @@ record MysqlReader(Values values, NamedFiles files) {
      */
     private static final Pattern MAGENTO = Pattern.compile("(.*\\|)?(indexer_lock_|INDEXER|MVIEW|CRON_).*");
 
-    Optional<MysqlSettings> read(boolean uriFromEnvPhp) {
+    Optional<MysqlSettings> read(boolean uriFromEnvPhp, Optional<ImportedTls> shopTls) {
         MysqlSettings settings = new MysqlSettings(
                 values.get(Schema.MYSQL_URI),
                 files.secret(Schema.MYSQL_PASSWORD, Schema.MYSQL_PASSWORD_FILE),
-                files.tls(
-                        Schema.MYSQL_TLS_CA,
-                        Schema.MYSQL_TLS_CERTIFICATE,
-                        Schema.MYSQL_TLS_KEY,
-                        Schema.MYSQL_TLS_VERIFY_HOST),
+                shopTls.map(shop -> shop.read(values, files)).orElseGet(this::configuredTls),
                 values.get(Schema.MYSQL_GET_LOCK),
                 values.get(Schema.MYSQL_LOCK_NAME),
                 values.get(Schema.MYSQL_TABLE),
@@ -45,6 +41,11 @@ record MysqlReader(Values values, NamedFiles files) {
         }
         checkLockName(settings);
         return Optional.of(settings);
+    }
+
+    private TlsSettings configuredTls() {
+        return files.tls(
+                Schema.MYSQL_TLS_CA, Schema.MYSQL_TLS_CERTIFICATE, Schema.MYSQL_TLS_KEY, Schema.MYSQL_TLS_VERIFY_HOST);
     }
 
     private void checkAbsent() {

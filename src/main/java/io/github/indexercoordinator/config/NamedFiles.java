@@ -42,10 +42,14 @@ record NamedFiles(Values values, Path folder) {
     /** Reads the TLS settings of a connection, and checks their files. */
     TlsSettings tls(Key<String> ca, Key<String> certificate, Key<String> key, Key<Boolean> verifyHost) {
         TlsSettings tls = new TlsSettings(path(ca), path(certificate), path(key), values.get(verifyHost));
+        checkKeyPair(tls, certificate, key);
+        return tls;
+    }
+
+    void checkKeyPair(TlsSettings tls, Key<String> certificate, Key<String> key) {
         if (tls.certificate().isEmpty() != tls.key().isEmpty()) {
             values.fault((tls.key().isEmpty() ? certificate : key).path(), "set both certificate and key, or neither");
         }
-        return tls;
     }
 
     /**

@@ -181,6 +181,8 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
                 loaded.monitorCron(),
                 loaded.ignoreCronJobs(),
                 active.databaseSocket(),
-                loaded.catalogFollowers());
+                loaded.catalogFollowers(),
+                loaded.applicationLock(),
+                loaded.applicationLockFault());
     }
 }

@@ -8,6 +8,9 @@ import java.util.Optional;
  * silence applies by name, so it covers both such a subject and a job with the same name.
  */
 public final class ReservedSubjects {
+    /** The subject of a missing application lock in Magento. No job can have this name. */
+    public static final String APPLICATION_LOCK = "magento:application-lock";
+
     private ReservedSubjects() {}
 
     /** Describes the subject other than a job that has this name; empty if the name is not reserved. */

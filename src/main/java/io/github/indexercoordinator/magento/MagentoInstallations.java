@@ -14,6 +14,7 @@ import io.github.indexercoordinator.magento.install.DeclaredIndexers;
 import io.github.indexercoordinator.magento.install.EnvPhp;
 import io.github.indexercoordinator.magento.install.IndexerGraph;
 import io.github.indexercoordinator.magento.install.IndexerSearch;
+import io.github.indexercoordinator.magento.install.LockConfiguration;
 import io.github.indexercoordinator.magento.install.PhpArray;
 import io.github.indexercoordinator.magento.install.PhpFiles;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Reads the Magento installations on this host. */
 public final class MagentoInstallations implements Installations {
@@ -103,7 +105,13 @@ public final class MagentoInstallations implements Installations {
     @Override
     public Installation read(Path root, boolean discover) throws InstallationException {
         Path file = root.resolve(ENV_PHP);
-        return withinLimit(root, () -> read(root, file, discover));
+        return withinLimit(root, () -> read(root, file, hasDatabase -> discover));
+    }
+
+    @Override
+    public Installation readDiscoveringIfDatabase(Path root) throws InstallationException {
+        Path file = root.resolve(ENV_PHP);
+        return withinLimit(root, () -> read(root, file, hasDatabase -> hasDatabase));
     }
 
     @Override
@@ -113,8 +121,9 @@ public final class MagentoInstallations implements Installations {
             PhpFiles files = phpFiles();
             try {
                 PhpArray written = files.readLiterals(file);
-                return envPhp(checked(file, files.evaluateStrictly(file)), new ArrayList<>())
-                        .reading(written);
+                PhpArray evaluated = checked(file, files.evaluateStrictly(file));
+                return envPhp(evaluated, new ArrayList<>())
+                        .reading(written, LockConfiguration.read(root, evaluated, files, variables()));
             } catch (IOException e) {
                 throw new InstallationException(String.valueOf(e.getMessage()));
             }
@@ -126,7 +135,11 @@ public final class MagentoInstallations implements Installations {
     }
 
     private EnvPhp envPhp(PhpArray settings, List<Warning> warnings) {
-        return new EnvPhp(settings, asRoot ? magentoVariablesOf(environment) : environment, warnings);
+        return new EnvPhp(settings, variables(), warnings);
+    }
+
+    private Map<String, String> variables() {
+        return asRoot ? magentoVariablesOf(environment) : environment;
     }
 
     private static <T> T withinLimit(Path root, FileAccess.Work<T, InstallationException> work)
@@ -141,19 +154,17 @@ public final class MagentoInstallations implements Installations {
         }
     }
 
-    private Installation read(Path root, Path file, boolean discover) throws InstallationException {
+    /** @param discovers decides from whether the installation names a database */
+    private Installation read(Path root, Path file, Predicate<Boolean> discovers) throws InstallationException {
         PhpFiles files = phpFiles();
         List<Warning> warnings = new ArrayList<>();
-        EnvPhp settings = envPhp(settings(file, files), warnings);
+        PhpArray evaluated = settings(file, files);
+        EnvPhp settings = envPhp(evaluated, warnings);
         Optional<Installation.Database> database = settings.database();
-        if (database.isPresent() && settings.encrypted()) {
-            warnings.add(Warning.of("app/etc/env.php has TLS options for the database, which are not imported;"
-                    + " set mysql.uri to a mysqls:// address and configure mysql.tls"));
-        }
         if (database.isEmpty() && isComputed(file, files)) {
             warnings.add(Warning.of(Warning.Kind.COMPUTED_DATABASE, Installation.COMPUTED_DATABASE));
         }
-        Indexers indexers = indexers(root, discover, files, warnings);
+        Indexers indexers = indexers(root, discovers.test(database.isPresent()), files, warnings);
         return new Installation(
                 file,
                 database,
@@ -163,6 +174,7 @@ public final class MagentoInstallations implements Installations {
                 indexers.groups,
                 indexers.reindexes,
                 indexers.views,
+                LockConfiguration.read(root, evaluated, files, variables()),
                 // Evaluated last: reading the values above may add warnings, some of them twice.
                 warnings.stream().distinct().toList());
     }
@@ -226,7 +238,8 @@ public final class MagentoInstallations implements Installations {
                     : e.getMessage();
             if (discover) {
                 throw new InstallationException(
-                        fault + ", so indexers cannot be discovered; fix this or list them under jobs");
+                        fault
+                                + ", so indexers cannot be discovered; fix this, or set magento.discover: false and list them under jobs");
             }
             warnings.add(Warning.of("magento.root: " + fault + ", so indexer dependencies and views are unknown"));
             return new Indexers(Map.of(), Map.of(), Map.of());

@@ -7,6 +7,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.magento.install.BoundedProcess;
 import io.github.indexercoordinator.magento.plan.PhpScript;
+import io.github.indexercoordinator.magento.plan.ShopJobs;
 import io.github.indexercoordinator.magento.watch.ShopReport;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -25,6 +26,7 @@ import java.util.Optional;
 record ShopInspection(Configuration configuration, Map<String, String> environment, boolean asRoot) {
 
     private static final String MARKER = "[indexer-coordinator-report]";
+    private static final String THREADS = "MAGE_INDEXER_THREADS_COUNT";
 
     /**
      * Turns the file cache off. Only the node's user can open its directory, and PHP does not start if it cannot open
@@ -50,12 +52,27 @@ record ShopInspection(Configuration configuration, Map<String, String> environme
             Map<String, String> variables = new HashMap<>(environment);
             variables.putAll(EnvFile.read(job).variables());
             variables.putAll(job.environment());
+            threadsOfRebuilds().ifPresent(threads -> variables.put(THREADS, threads));
             return ask(PhpScript.interpreterOf(job), variables, Path.of(job.directory()));
         }
         if (!shop.discover()) {
             throw new IOException("magento.discover is off");
         }
         return ask(List.of("php"), environment, shop.root());
+    }
+
+    /** A number of threads above 1 that an indexer's job sets. Rebuilds run in that job's environment. */
+    private Optional<String> threadsOfRebuilds() throws IOException {
+        for (IndexerSettings job : configuration.indexers().values()) {
+            if (ShopJobs.rebuildsItsIndexer(job)) {
+                String inFile = EnvFile.read(job).variables().getOrDefault(THREADS, "1");
+                String threads = job.environment().getOrDefault(THREADS, inFile);
+                if (threads.matches("[2-9]|[1-9]\\d+")) {
+                    return Optional.of(threads);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static ShopReport ask(List<String> php, Map<String, String> variables, Path directory) throws IOException {

@@ -2,10 +2,12 @@ package io.github.indexercoordinator.node;
 
 import io.github.indexercoordinator.config.EnvPhpFollower;
 import io.github.indexercoordinator.config.host.FileAccess;
+import io.github.indexercoordinator.magento.MagentoModule;
 import io.github.indexercoordinator.time.RepeatingTimer;
 import io.github.indexercoordinator.time.VertxTimers;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.eventbus.DeliveryOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +40,8 @@ final class EnvPhpWatch extends VerticleBase {
                 new VertxTimers(vertx),
                 "the check of env.php",
                 () -> POLL_INTERVAL,
-                () -> Future.fromCompletionStage(FileAccess.inBackground(this::poll), context));
+                () -> Future.fromCompletionStage(FileAccess.inBackground(this::poll), context)
+                        .onSuccess(this::followApplicationLock));
         timer.start();
         return Future.succeededFuture();
     }
@@ -49,6 +52,13 @@ final class EnvPhpWatch extends VerticleBase {
             timer.cancel();
         }
         return Future.succeededFuture();
+    }
+
+    /** The lock decides whether the indexing jobs are enabled, and a discovery updates the jobs. */
+    private void followApplicationLock(boolean checked) {
+        if (checked && follower.hasNewApplicationLock()) {
+            vertx.eventBus().publish(MagentoModule.DISCOVER, "", new DeliveryOptions().setLocalOnly(true));
+        }
     }
 
     /** Checks the file if it has changed or the periodic check is due, and returns whether it did so. Blocks. */

@@ -45,7 +45,7 @@ public final class Reloader {
         }
     }
 
-    /** Applies changes to Magento's indexers, if {@code magento.discover} is set. */
+    /** Applies changes to Magento's application lock, and to its indexers if {@code magento.discover} is set. */
     public void rediscover(ConfigurationLoader loader) {
         synchronized (node.reloadLock) {
             applyIndexers(loader);
@@ -90,14 +90,16 @@ public final class Reloader {
 
     private void applyIndexers(ConfigurationLoader loader) {
         Configuration active = live.current();
-        if (active.magento().filter(MagentoSettings::discover).isEmpty()) {
+        boolean hasNewLock =
+                node.envPhp.filter(EnvPhpFollower::hasNewApplicationLock).isPresent();
+        if (!hasNewLock && active.magento().filter(MagentoSettings::discover).isEmpty()) {
             return;
         }
         try {
             Configuration next =
                     ReloadPlan.of(active, loader.rediscover(active)).configuration();
             if (!next.indexers().equals(active.indexers()) || !next.magento().equals(active.magento())) {
-                apply(next, "Magento's indexers changed");
+                apply(next, hasNewLock ? "Magento's application lock changed" : "Magento's indexers changed");
             }
         } catch (ConfigurationException unavailable) {
             // Expected during a deployment; the next poll tries again.

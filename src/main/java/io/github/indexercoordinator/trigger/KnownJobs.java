@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The names of the configured jobs, for validating a name that a caller sent. Thread-safe. */
@@ -22,16 +23,19 @@ public final class KnownJobs {
     static final String UNKNOWN = "unknown indexer \"";
 
     private final Supplier<Set<String>> ids;
+    private final Function<String, Optional<String>> refusals;
 
     /** A fixed set, in the given order. */
     public KnownJobs(Collection<String> ids) {
         Set<String> fixed = new LinkedHashSet<>(ids);
         this.ids = () -> fixed;
+        refusals = job -> Optional.empty();
     }
 
     /** The current jobs of a node, which change with each reload. */
     public KnownJobs(LiveConfiguration live) {
         ids = () -> live.jobs().keySet();
+        refusals = job -> live.current().whyRefused(job);
     }
 
     /** The names, in the order of the configuration. */
@@ -41,6 +45,11 @@ public final class KnownJobs {
 
     public boolean contains(String name) {
         return ids.get().contains(name);
+    }
+
+    /** Why this node rejects all triggers for a configured job; empty if it accepts them. */
+    Optional<String> whyRefused(String job) {
+        return refusals.apply(job);
     }
 
     /** The error message for an unknown name. */

@@ -9,6 +9,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -151,17 +152,23 @@ public final class TriggerParser {
         return rejected(Cause.MALFORMED, "\"indexer\" must be a name or a list of names; it is " + found);
     }
 
-    /** Creates one trigger for each distinct job name, in the order of the message, and rejects unknown names. */
+    /** Creates one trigger for each distinct job name, in the order of the message, and rejects unknown and refused ones. */
     private ParsedTriggers byName(List<String> names, Optional<String> id, String source) {
         Set<String> distinct = new LinkedHashSet<>(names);
         if (distinct.isEmpty()) {
             return rejected(Cause.EMPTY, "the trigger names no job");
         }
-        List<Trigger> triggers = distinct.stream()
-                .filter(known::contains)
-                .map(name -> new Trigger(name, id, source))
-                .toList();
-        return new ParsedTriggers(triggers, rejections(distinct, id));
+        List<Trigger> triggers = new ArrayList<>();
+        List<TriggerRejection> rejections = new ArrayList<>(rejections(distinct, id));
+        for (String job : distinct.stream().filter(known::contains).toList()) {
+            Optional<String> refusal = known.whyRefused(job);
+            if (refusal.isPresent()) {
+                rejections.add(new TriggerRejection(Cause.REFUSED, Optional.of(job), id, refusal::get));
+            } else {
+                triggers.add(new Trigger(job, id, source));
+            }
+        }
+        return new ParsedTriggers(triggers, rejections);
     }
 
     /**

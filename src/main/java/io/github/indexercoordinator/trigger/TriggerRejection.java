@@ -18,6 +18,8 @@ public record TriggerRejection(Cause cause, Optional<String> job, Optional<Strin
         MALFORMED,
         UNKNOWN_INDEXER,
         BAD_ID,
+        /** The job changes Magento's indexes, and the shop lacks the application lock. */
+        REFUSED,
         /** Too many triggers are waiting for a decision on this node. */
         OVERLOADED
     }

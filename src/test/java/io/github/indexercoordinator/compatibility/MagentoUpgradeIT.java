@@ -43,7 +43,7 @@ final class MagentoUpgradeIT {
 
     /** The schedule almost never fires, so that every run has a known cause. */
     private static final String SETTINGS = """
-            magento: { root: ., indexCron: true }
+            magento: { root: ., discover: false, indexCron: true }
             jobs:
               index_cron: { schedule: "0 0 29 2 *", command: [sh, wrapper, update-views.php] }
               catalogrule_rule: { group: catalog }

@@ -90,6 +90,7 @@ final class ConfigurationExamplesTest {
                         : Map.of(),
                 Map.of(),
                 Map.of(),
+                ApplicationLock.ON,
                 List.of());
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Edits a real {@code env.php} under a loaded configuration. */
 @Tag("gate")
 final class EnvPhpFollowerIT {
-    private static final String ROOT = "magento: { root: shop }\n";
+    private static final String ROOT = "magento: { root: shop, discover: false }\n";
     private static final String ORIGINAL = """
             <?php
             return [
@@ -118,6 +118,17 @@ final class EnvPhpFollowerIT {
             node.writeAndCheck(ORIGINAL.replace("'table_prefix' => 'm1_',", entry));
             assertThat(node.changes()).containsExactly("table_prefix");
         }
+    }
+
+    @Test
+    void newTlsOptionsNeedARestartButMoveNoLocks() throws Exception {
+        Running node = start("");
+
+        node.writeAndCheck(ROTATED.replace("'host'", "'driver_options' => [1009 => 'ca.pem'], 'host'"));
+
+        assertThat(node.changes()).containsExactly("driver_options");
+        assertThat(node.follower().change().orElseThrow().isMove()).isFalse();
+        assertThat(node.password()).isEqualTo("second-word");
     }
 
     @Test

@@ -134,6 +134,7 @@ class JobDependenciesTest {
                         Map.of(),
                         Map.of("price", List.of("price", "search"), "search", List.of("search")),
                         Map.of(),
+                        ApplicationLock.ON,
                         List.of()));
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the settings discovered in a Magento installation combine with explicit settings. */
 final class MagentoConfigurationTest {
-    private static final String ROOT = "magento: { root: shop, discover: true }\n";
+    private static final String ROOT = "magento: { root: shop, discover: true, indexCron: false }\n";
 
     @TempDir
     Path folder;
@@ -43,6 +43,7 @@ final class MagentoConfigurationTest {
                 discover ? found : Map.of(),
                 Map.of("price", List.of("price", "search")),
                 Map.of(),
+                ApplicationLock.ON,
                 List.of(Warning.of("mind this")));
     }
 
@@ -148,7 +149,8 @@ final class MagentoConfigurationTest {
         assertThat(requiringMysql(configuration))
                 .containsExactlyInAnyOrder("price", "undeclared", "index_cron", "index_cron_extensions");
         assertThat(configuration.requiresMysqlLease("unknown")).isFalse();
-        assertThat(requiringMysql(load().of("magento: { root: shop }\nindexers: { price: {} }")))
+        assertThat(requiringMysql(load().of(
+                                "magento: { root: shop, discover: false, indexCron: false }\nindexers: { price: {} }")))
                 .containsExactly("price");
     }
 
@@ -266,7 +268,7 @@ final class MagentoConfigurationTest {
 
     @Test
     void watchRequiresIndexCron() {
-        assertThat(load().faultsOf("magento: { root: shop, watch: 1s }"))
+        assertThat(load().faultsOf("magento: { root: shop, indexCron: false, watch: 1s }"))
                 .containsExactly("c.yaml:1: magento.watch: requires magento.indexCron: true");
     }
 
@@ -280,9 +282,9 @@ final class MagentoConfigurationTest {
 
     @Test
     void performanceSettingsReportTheirPrerequisites() {
-        assertThat(load().faultsOf("magento: { root: shop, opcache: true }"))
+        assertThat(load().faultsOf("magento: { root: shop, indexCron: false, opcache: true }"))
                 .containsExactly("c.yaml:1: magento.opcache: requires magento.indexCron: true");
-        assertThat(load().faultsOf("magento: { root: shop, keepUnchangedListings: true }"))
+        assertThat(load().faultsOf("magento: { root: shop, indexCron: false, keepUnchangedListings: true }"))
                 .containsExactly("c.yaml:1: magento.keepUnchangedListings: requires magento.indexCron: true");
         assertThat(load().faultsOf("magento: { keepUnchangedListings: true, watchSpacing: 1s, opcache: true }"))
                 .hasSize(3)
@@ -335,7 +337,8 @@ final class MagentoConfigurationTest {
                 hash, load().of(ROOT + "indexers: { price: { ttl: 61s } }").hash());
         assertNotEquals(
                 hash,
-                load().of("magento: { root: shop }\nindexers: { price: {} }").hash());
+                load().of("magento: { root: shop, discover: false, indexCron: false }\nindexers: { price: {} }")
+                        .hash());
     }
 
     @Test

@@ -31,6 +31,7 @@ final class TakeoverDefaultTest {
                         discover ? Map.of("price", Optional.empty()) : Map.of(),
                         Map.of("price", List.of("price")),
                         Map.of(),
+                        ApplicationLock.ON,
                         List.of()));
     }
 
@@ -64,7 +65,8 @@ final class TakeoverDefaultTest {
                   nightly: { command: [bin/magento, "indexer:reindex"] }
                   handler: { command: [] }
                 """)).containsExactly("index_cron", "price");
-        assertThat(enabled("magento: { root: /shop }\nindexers: { price: {} }")).containsExactly("price");
+        assertThat(enabled("magento: { root: /shop }\nindexers: { price: {} }"))
+                .containsExactlyInAnyOrder("price", "index_cron");
     }
 
     @Test

@@ -48,7 +48,7 @@ final class ChangedEnvPhpIT {
         node = new Node(loader.load(Files.writeString(folder.resolve("node.yaml"), """
                 http: { port: 0, token: not-a-secret }
                 redis: { topology: none }
-                magento: { root: current }
+                magento: { root: current, discover: false, indexCron: false }
                 jobs: { feed: { command: [sh] } }
                 notify: { targets: [{ command: [sh, -c, "grep restart-required >> %s; true"] }] }
                 """.formatted(messages))));
@@ -68,7 +68,8 @@ final class ChangedEnvPhpIT {
     private void release(String name, String database, String password) throws Exception {
         Path root = shop.deploy(folder.resolve(name)).root();
         Files.writeString(root.resolve("app/etc/env.php"), """
-                <?php return ['db' => ['table_prefix' => 'm2_', 'connection' => ['default' =>
+                <?php return ['indexer' => ['use_application_lock' => true],
+                    'db' => ['table_prefix' => 'm2_', 'connection' => ['default' =>
                     ['host' => '127.0.0.1:%d', 'dbname' => '%s', 'username' => 'follower', 'password' => '%s']]]];
                 """.formatted(
                         MariadbProcess.shared().port(), database, password));
@@ -108,7 +109,7 @@ final class ChangedEnvPhpIT {
     @Test
     void rediscoveryIgnoresAnIncompleteEnvPhpAndReportsANewDatabase() throws Exception {
         Path file = folder.resolve("node.yaml");
-        Files.writeString(file, Files.readString(file).replace("root: current", "root: current, discover: true"));
+        Files.writeString(file, Files.readString(file).replace("discover: false", "discover: true"));
         node.reloader().reload(loader);
         assertThat(node.http("GET", "/api/indexers").body()).contains("catalog_product_price");
         try (LogCapture log = new LogCapture(Reloader.class.getName())) {

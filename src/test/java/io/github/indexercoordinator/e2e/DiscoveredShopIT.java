@@ -58,7 +58,7 @@ final class DiscoveredShopIT {
                 node: web1
                 http: { port: 0, token: not-a-secret }
                 redis: { waitAfterStart: false, uris: ["redis://127.0.0.1:%d/7"] }
-                magento: { root: "%s", discover: true }
+                magento: { root: "%s", indexCron: false }
                 """.formatted(redis.port(), magento.root()));
         return new ConfigurationLoader(
                         Map.of(),

@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.indexercoordinator.config.ApplicationLock;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.Installation;
@@ -163,7 +164,7 @@ public final class Fleet {
     /** The configuration of a node whose shop has the indexer {@code price}, and whose env.php names this database. */
     public static Configuration shopConfiguration(String name, Installation.Database database, String settings)
             throws Exception {
-        return loadWithShop(name, Optional.of(database), "magento: { root: shop }\n" + settings);
+        return loadWithShop(name, Optional.of(database), "magento: { root: shop, indexCron: false }\n" + settings);
     }
 
     /**
@@ -185,6 +186,7 @@ public final class Fleet {
                 Map.of(),
                 Map.of("price", List.of("price")),
                 Map.of(),
+                ApplicationLock.ON,
                 List.of());
         return load(
                 name,

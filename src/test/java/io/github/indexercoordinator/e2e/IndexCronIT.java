@@ -74,7 +74,7 @@ final class IndexCronIT {
         node: %s
         http: { port: 0, token: not-a-secret }
         redis: { waitAfterStart: false, uris: ["%s"] }
-        magento: { root: ., indexCron: true, watch: %s }
+        magento: { root: ., discover: false, indexCron: true, watch: %s }
         indexers:
           index_cron: { schedule: "0 0 29 2 *"%s }
           catalog_product_price: { group: catalog }

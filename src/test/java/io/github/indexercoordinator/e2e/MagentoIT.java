@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.indexercoordinator.config.ApplicationLock;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.testing.MariadbProcess;
@@ -101,7 +102,9 @@ final class MagentoIT {
                 /* monitorCron= */ false,
                 List.of(),
                 /* databaseSocket= */ false,
-                List.of());
+                List.of(),
+                ApplicationLock.ON,
+                Optional.empty());
         return new Configuration(
                 read.file(),
                 read.node(),

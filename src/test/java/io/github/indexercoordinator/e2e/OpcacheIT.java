@@ -71,7 +71,7 @@ final class OpcacheIT {
         return Files.writeString(folder.resolve("node.yaml"), """
                 http: { port: 0, token: not-a-secret }
                 redis: { topology: none }
-                magento: { root: current, indexCron: true, opcache: %s }
+                magento: { root: current, discover: false, indexCron: true, opcache: %s }
                 jobs:
                   index_cron: { schedule: "0 0 29 2 *", command: [%s, update-views.php], env: { PATH: "%s" } }
                   customer_grid: {}

@@ -46,7 +46,7 @@ abstract class ReindexFixture {
                 node: web1
                 http: { port: 0, token: not-a-secret }
                 redis: { waitAfterStart: false, uris: ["%s"] }
-                magento: { root: ., indexCron: true }
+                magento: { root: ., discover: false, indexCron: true }
                 indexers:
                   index_cron: { schedule: "0 0 29 2 *" }
                   catalogsearch_fulltext: { group: catalog }

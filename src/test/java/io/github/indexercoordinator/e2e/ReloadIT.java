@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import io.github.indexercoordinator.config.ApplicationLock;
 import io.github.indexercoordinator.config.ConfigurationLoader;
 import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.node.Reloader;
@@ -384,6 +385,7 @@ final class ReloadIT {
                         discovered,
                         Map.of(),
                         Map.of(),
+                        ApplicationLock.ON,
                         List.of()));
     }
 }

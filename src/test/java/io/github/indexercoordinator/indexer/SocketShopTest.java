@@ -2,6 +2,7 @@ package io.github.indexercoordinator.indexer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.ApplicationLock;
 import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.config.Secret;
 import io.github.indexercoordinator.magento.plan.MagentoPlans;
@@ -55,6 +56,7 @@ final class SocketShopTest {
                 Map.of(),
                 Map.of("stock", List.of("stock")),
                 Map.of(),
+                ApplicationLock.ON,
                 List.of());
     }
 

@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what {@code doctor} reports about a shop's PHP code, with and without the report of an earlier run. */
 @Tag("slow")
@@ -80,6 +82,19 @@ final class ShopInspectionIT extends PhpScriptFixture {
         assertThat(check(INDEX_CRON)).contains("WARNING", "one thread", "lock module");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "defaults: { env: { MAGE_INDEXER_THREADS_COUNT: '4' } }",
+                "jobs: { index_cron: { env: { MAGE_INDEXER_THREADS_COUNT: '4' } } }",
+                "jobs: { catalog_product_price: { env: { MAGE_INDEXER_THREADS_COUNT: '4' } } }"
+            })
+    void doctorFindsTheThreadsInAJobsEnvironment(String threads) throws Exception {
+        shop.set("application-lock", "on");
+
+        assertThat(check("magento: { root: . }\n" + threads)).contains("WARNING", "one thread", "lock module");
+    }
+
     @Test
     void doctorExplainsWhyOpcacheHasNoEffect() throws Exception {
         String settings = """
@@ -121,10 +136,11 @@ final class ShopInspectionIT extends PhpScriptFixture {
 
     @Test
     void doctorStartsPhpWithoutIndexCronOnlyIfDiscoveryIsOn() throws Exception {
-        assertThat(check("magento: { root: . }")).contains("OK", "not checked");
+        assertThat(check("magento: { root: ., discover: false, indexCron: false }"))
+                .contains("OK", "not checked");
         assertThat(shop.trace()).isEmpty();
 
-        assertThat(check("magento: { root: ., discover: true }")).contains("indexCron supports");
+        assertThat(check("magento: { root: ., indexCron: false }")).contains("indexCron supports");
     }
 
     @Test

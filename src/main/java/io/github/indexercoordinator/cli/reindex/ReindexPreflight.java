@@ -7,6 +7,7 @@ import io.github.indexercoordinator.cli.client.ExitCode;
 import io.github.indexercoordinator.cli.client.StoreSession;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.ReservedSubjects;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.lock.Deployment;
 import io.github.indexercoordinator.lock.DisabledMark;
@@ -96,6 +97,7 @@ public record ReindexPreflight(StoreSession session, Configuration configuration
         }
         return report.problems().stream()
                 .filter(problem -> problem.is(ProblemKind.MAGENTO_SETUP))
+                .filter(problem -> !problem.subject().equals(ReservedSubjects.APPLICATION_LOCK))
                 .noneMatch(problem -> problem.severity() == Problem.Severity.CRITICAL);
     }
 

@@ -70,6 +70,7 @@ final class TriggerAnswers {
         if (event instanceof TriggerRejected rejected) {
             RejectionSubject subject = RejectionSubject.decode(rejected);
             return subject.triggerId().equals(id)
+                    && rejected.indexer().map(job::equals).orElse(true)
                     && subject.unknownJob()
                             .map(PrintableText.excerpt(job)::equals)
                             .orElse(true);

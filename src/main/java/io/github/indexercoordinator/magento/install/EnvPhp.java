@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.install;
 
+import io.github.indexercoordinator.config.ApplicationLock;
 import io.github.indexercoordinator.config.Installation.Database;
 import io.github.indexercoordinator.config.Installation.DatabaseReading;
 import io.github.indexercoordinator.config.Installation.RedisUse;
@@ -22,7 +23,7 @@ public final class EnvPhp {
     private static final String CONNECTION = "db/connection/default/";
     private static final String PREFIX = "db/table_prefix";
     private static final String OVERRIDE = "MAGENTO_DC_";
-    private static final Pattern VARIABLE = Pattern.compile("#env\\(\\s*(\\w+)\\s*(?:,\\s*\"([^\"]+)\")?\\)");
+    static final Pattern VARIABLE = Pattern.compile("#env\\(\\s*(\\w+)\\s*(?:,\\s*\"([^\"]+)\")?\\)");
     private static final Pattern REDIS = Pattern.compile("redis|valkey", Pattern.CASE_INSENSITIVE);
     /** The two-level cache of Magento 2.4.9. Its remote level is Redis unless a different backend is configured. */
     private static final Pattern SYMFONY_LEVELS = Pattern.compile("symfony_?l2|l2_symfony", Pattern.CASE_INSENSITIVE);
@@ -58,7 +59,7 @@ public final class EnvPhp {
     }
 
     private void warnOfSkipped(String path) {
-        // The coordinator does not import these two settings.
+        // Driver options are reported with the TLS settings, and initStatements is not imported.
         if (!path.contains("driver_options") && !path.endsWith("/initStatements")) {
             warnings.add(Warning.of("app/etc/env.php: " + path
                     + " needs PHP to evaluate it; put php on the PATH and run as the owner of"
@@ -96,7 +97,8 @@ public final class EnvPhp {
             return Optional.empty();
         }
         Secret password = new Secret(text(CONNECTION + "password").orElse(""));
-        return Optional.of(new Database(withPort(server), name.get(), user.get(), password));
+        return Optional.of(new Database(
+                withPort(server), name.get(), user.get(), password, new DriverOptions(file, this::text).tls()));
     }
 
     /**
@@ -105,14 +107,14 @@ public final class EnvPhp {
      *
      * @param written the same file, as read without PHP
      */
-    public DatabaseReading reading(PhpArray written) {
+    public DatabaseReading reading(PhpArray written, ApplicationLock applicationLock) {
         Optional<Database> database = connection()
                 .filter(found ->
                         !unknown("port", "unix_socket") && !found.host().startsWith(":"));
         boolean passwordKnown =
                 database().filter(found -> found.password().present()).isPresent()
                         || written.text(CONNECTION + "password").equals(Optional.of(""));
-        return new DatabaseReading(database, passwordKnown, knownPrefix(written));
+        return new DatabaseReading(database, passwordKnown, knownPrefix(written), applicationLock);
     }
 
     private Optional<String> knownPrefix(PhpArray written) {
@@ -135,19 +137,6 @@ public final class EnvPhp {
     private String withPort(String host) {
         String port = text(CONNECTION + "port").orElse("");
         return host.startsWith("/") || host.contains(":") || port.isEmpty() ? host : host + ":" + port;
-    }
-
-    /** Whether the connection has TLS driver options. The coordinator does not import them. */
-    public boolean encrypted() {
-        return file.below(CONNECTION + "driver_options").keySet().stream().anyMatch(EnvPhp::isTlsOption);
-    }
-
-    /**
-     * Whether the option is PDO's MYSQL_ATTR_SSL_KEY, _CERT, _CA or _CAPATH. The numbers are those of mysqlnd, PHP's
-     * default MySQL driver.
-     */
-    private static boolean isTlsOption(String option) {
-        return List.of("1007", "1008", "1009", "1010").contains(option);
     }
 
     /** The Redis or Valkey databases in which the shop keeps its cache, page cache and sessions. */
@@ -196,9 +185,13 @@ public final class EnvPhp {
                 .orElse(otherwise);
     }
 
+    /** The variable that overrides a setting. */
+    static String variableOf(String path) {
+        return OVERRIDE + path.replace("/", "__").toUpperCase(Locale.ROOT);
+    }
+
     private Optional<String> text(String path) {
-        String override = OVERRIDE + path.replace("/", "__").toUpperCase(Locale.ROOT);
-        return Optional.ofNullable(environment.get(override))
+        return Optional.ofNullable(environment.get(variableOf(path)))
                 .or(() -> file.text(path).map(this::resolved));
     }
 

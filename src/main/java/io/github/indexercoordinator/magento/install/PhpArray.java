@@ -25,6 +25,11 @@ public record PhpArray(Map<String, String> values, List<String> skipped) {
         return !skipped.contains("") && !values.isEmpty();
     }
 
+    /** Whether the value at this path, or an array that contains it, was skipped. */
+    boolean isUnknown(String path) {
+        return skipped.stream().anyMatch(part -> (path + "/").startsWith(part + "/"));
+    }
+
     Optional<String> text(String path) {
         return Optional.ofNullable(values.get(path));
     }

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 final class PhpArrayReader {
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?(?![\\w.])");
     private static final Pattern WORD = Pattern.compile("(?i)(true|false|null)(?![\\w(\\\\:])");
+    private static final Pattern PDO_CONSTANT = Pattern.compile("\\\\?(?i:PDO(?:\\\\Mysql)?)::(?:MYSQL_)?(ATTR_\\w+)");
     private static final Pattern ESCAPE_SINGLE = Pattern.compile("\\\\([\\\\'])");
     private static final Pattern ESCAPE_DOUBLE = Pattern.compile("\\\\([nrtvef\\\\$\"])");
     // Matches the content of a double-quoted string without variables or numeric escapes.
@@ -92,12 +93,21 @@ final class PhpArrayReader {
     /** Consumes and returns an element's key; empty if it has no literal key. */
     private Optional<String> key() {
         int start = php.position();
-        Optional<String> plain = literal();
+        Optional<String> plain = literal().or(this::pdoConstant);
         if (plain.isPresent() && php.take("=>")) {
             return plain;
         }
         php.back(start);
         return Optional.empty();
+    }
+
+    /** Consumes one of PDO's constants. Returns the number of a TLS option, and the name of any other. */
+    private Optional<String> pdoConstant() {
+        Matcher constant = php.take(PDO_CONSTANT);
+        if (!constant.lookingAt()) {
+            return Optional.empty();
+        }
+        return consumeAs(constant, DriverOptions.keyOf(constant.group(1)));
     }
 
     private boolean scalar(String path) {

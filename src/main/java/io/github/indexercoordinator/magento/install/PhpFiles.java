@@ -56,12 +56,16 @@ public record PhpFiles(String php, BoundedProcess process, boolean root) {
     private Optional<PhpArray> evaluateWithPhp(Path file, String script) {
         try {
             String answer = process.ask(List.of(php, "-r", script, "--", file.toString()), file.resolveSibling(""));
-            Map<String, String> values = new LinkedHashMap<>();
-            flatten("", new JsonObject(answer), values);
-            return Optional.of(new PhpArray(values, List.of()));
+            return Optional.of(flattened(new JsonObject(answer)));
         } catch (IOException | DecodeException | ClassCastException none) {
             return Optional.empty();
         }
+    }
+
+    static PhpArray flattened(JsonObject array) {
+        Map<String, String> values = new LinkedHashMap<>();
+        flatten("", array, values);
+        return new PhpArray(values, List.of());
     }
 
     private static void flatten(String path, @Nullable Object value, Map<String, String> values) {

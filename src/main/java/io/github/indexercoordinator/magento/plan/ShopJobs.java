@@ -34,8 +34,11 @@ public record ShopJobs(Configuration configuration, Function<String, Future<Lock
         return configuration.indexers().values();
     }
 
-    /** The job that replaces Magento's {@code index} cron group, if there is one. */
+    /** The job that replaces Magento's {@code index} cron group, if there is one and the shop may be indexed. */
     public Optional<IndexerSettings> indexCron() {
+        if (configuration.refusesIndexing()) {
+            return Optional.empty();
+        }
         return all().stream().filter(IndexerSettings::updatesViews).findFirst();
     }
 

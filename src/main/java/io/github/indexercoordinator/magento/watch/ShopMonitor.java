@@ -2,6 +2,7 @@ package io.github.indexercoordinator.magento.watch;
 
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.NodeProfile;
+import io.github.indexercoordinator.config.ReservedSubjects;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStatus;
@@ -102,15 +103,21 @@ public final class ShopMonitor extends VerticleBase {
     }
 
     /**
-     * Adds the warning about the {@code index} cron group, unless there is a critical setup problem. Both would have
-     * the same subject, and the critical one takes precedence.
+     * Adds the warning about the {@code index} cron group, unless a critical setup problem has the same subject. A
+     * critical problem is reported even while it is unknown whether cron still indexes.
      */
     private Optional<List<Problem>> withIndexGroup(List<Problem> setup) {
-        if (setup.stream().anyMatch(ShopMonitor::isCriticalSetup)) {
-            return Optional.of(setup);
+        Optional<List<Problem>> warnings = indexGroupProblems;
+        if (warnings.isEmpty() && setup.stream().noneMatch(ShopMonitor::isCriticalSetup)) {
+            return Optional.empty();
         }
-        return indexGroupProblems.map(
-                ofGroup -> Stream.concat(setup.stream(), ofGroup.stream()).toList());
+        List<String> critical = setup.stream()
+                .filter(ShopMonitor::isCriticalSetup)
+                .map(Problem::subject)
+                .toList();
+        Stream<Problem> ofGroup =
+                warnings.orElse(List.of()).stream().filter(warning -> !critical.contains(warning.subject()));
+        return Optional.of(Stream.concat(setup.stream(), ofGroup).toList());
     }
 
     private static boolean isCriticalSetup(Problem problem) {
@@ -152,8 +159,24 @@ public final class ShopMonitor extends VerticleBase {
                 .compose(done -> confirmRepairs(current))
                 .onFailure(cause -> LOG.debug("cannot check for invalid indexes", cause))
                 .transform(done -> new ShopHealth(current, database, MARK_GRACE).read(clock.instant(), sightings))
+                .map(found -> Stream.concat(found.stream(), applicationLock(current).stream())
+                        .toList())
                 .onSuccess(this::publish)
                 .onFailure(cause -> problems = Optional.empty());
+    }
+
+    private static Optional<Problem> applicationLock(ShopJobs current) {
+        return current.configuration()
+                .applicationLockFault()
+                .map(fault -> Problem.critical(
+                        ProblemKind.MAGENTO_SETUP,
+                        ReservedSubjects.APPLICATION_LOCK,
+                        capitalized(fault.summary()) + ".",
+                        capitalized(fault.remedy())));
+    }
+
+    private static String capitalized(String text) {
+        return Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 
     private void publish(List<Problem> found) {

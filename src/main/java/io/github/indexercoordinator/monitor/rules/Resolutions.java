@@ -1,7 +1,9 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.ApplicationLock;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.ReservedSubjects;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.indexer.UnexpectedOutput;
 import io.github.indexercoordinator.lock.Cancellation;
@@ -74,7 +76,8 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
                         ended,
                         job -> recoveredOrRemoved(job.settings().policy().ping().present()));
             // These kinds are checked again in each round, but only while their subject exists.
-            case LONG_PAUSE, RESTORED_RUN, MAGENTO_SETUP, INDEX_INVALID, VIEW_STUCK, SEARCH_REJECTED ->
+            case MAGENTO_SETUP -> recoveredOrRemoved(isConfigured(subject) || hasApplicationLock(subject));
+            case LONG_PAUSE, RESTORED_RUN, INDEX_INVALID, VIEW_STUCK, SEARCH_REJECTED ->
                 recoveredOrRemoved(isConfigured(subject));
             case NODE_GONE, DUPLICATE_NODE, CONFIG_MISMATCH, RELOAD_FAILED, RESTART_REQUIRED ->
                 recoveredOrRemoved(isLive(subject));
@@ -284,6 +287,14 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
         return current.stream()
                 .anyMatch(problem ->
                         problem.subject().equals(subject) && kinds.stream().anyMatch(problem::is));
+    }
+
+    private boolean hasApplicationLock(String subject) {
+        return subject.equals(ReservedSubjects.APPLICATION_LOCK)
+                && fleet.configuration()
+                        .magento()
+                        .filter(shop -> shop.applicationLock() == ApplicationLock.ON)
+                        .isPresent();
     }
 
     private boolean isConfigured(String job) {

@@ -183,7 +183,8 @@ public final class DoctorReading {
     }
 
     private Future<@Nullable Void> magentosCron() {
-        boolean replaced = configuration.indexers().values().stream().anyMatch(IndexerSettings::updatesViews);
+        boolean replaced = !configuration.refusesIndexing()
+                && configuration.indexers().values().stream().anyMatch(IndexerSettings::updatesViews);
         return (replaced ? shop.cronStillIndexes() : Future.succeededFuture(false)).map(indexes -> {
             if (indexes) {
                 findings.add(Finding.warning(

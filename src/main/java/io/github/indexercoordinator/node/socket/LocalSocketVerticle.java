@@ -276,6 +276,10 @@ public final class LocalSocketVerticle extends VerticleBase {
         return clock.now();
     }
 
+    boolean isTurnedOff(String job) {
+        return configuration.current().isTurnedOff(job);
+    }
+
     IndexerSettings indexer(String name) {
         IndexerSettings settings = configuration.jobs().get(name);
         if (settings == null) {

@@ -240,7 +240,7 @@ final class SocketClient {
         IndexerSettings settings = server.indexer(request.job());
         String job = settings.id();
         ExecMessages messages = new ExecMessages(List.of(job));
-        if (!settings.policy().enabled()) {
+        if (server.isTurnedOff(job)) {
             return Future.succeededFuture("skipped " + messages.about("skipped, because the job is disabled"));
         }
         Duration waited = request.age(server.uptime());

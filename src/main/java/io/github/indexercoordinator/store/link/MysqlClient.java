@@ -5,6 +5,7 @@ import static io.github.indexercoordinator.store.link.ConnectionSettings.pem;
 
 import io.github.indexercoordinator.config.TlsSettings;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.CipherSuiteConverter;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.ClientSSLOptions;
@@ -21,9 +22,12 @@ import io.vertx.sqlclient.SqlConnection;
 import io.vertx.sqlclient.internal.SqlConnectionInternal;
 import io.vertx.sqlclient.spi.connection.ConnectionFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /** A Vert.x client for one connection, whose socket can be closed even while the server is unresponsive. */
@@ -203,6 +207,23 @@ final class MysqlClient {
             ssl.setKeyCertOptions(
                     new PemKeyCertOptions().setCertValue(pem(tls.certificate())).setKeyValue(pem(tls.key())));
         }
+        cipherSuites(tls.ciphers()).forEach(ssl::addEnabledCipherSuite);
         return ssl;
+    }
+
+    /**
+     * The JVM's names for a list of OpenSSL's ciphers. Empty, which selects the JVM's defaults, for an expression such
+     * as {@code HIGH:!aNULL}. As in OpenSSL, the list does not restrict TLS 1.3.
+     */
+    private static List<String> cipherSuites(String ciphers) {
+        List<String> names = List.of(ciphers.split("[:, ]+", -1));
+        if (!names.stream().allMatch(name -> name.matches("\\w+(-\\w+)+"))) {
+            return List.of();
+        }
+        return Stream.of(((SSLSocketFactory) SSLSocketFactory.getDefault()).getDefaultCipherSuites())
+                .filter(suite -> !suite.contains("_WITH_")
+                        || names.contains(
+                                String.valueOf(CipherSuiteConverter.toOpenSsl(suite, /* boringSSL= */ false))))
+                .toList();
     }
 }

@@ -8,6 +8,8 @@ import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -64,12 +66,29 @@ public final class TrustedCertificates implements TrustOptions {
     }
 
     /**
-     * Trusts only the PEM file {@code ca}, or the {@link #standard} certificates if {@code ca} is empty.
+     * Trusts only the PEM file or directory {@code ca}, or the {@link #standard} certificates if {@code ca} is empty.
      *
      * @throws java.io.UncheckedIOException if the file is unreadable
      */
     public static TrustOptions of(String ca) {
-        return ca.isEmpty() ? standard() : new PemTrustOptions().addCertValue(ConnectionSettings.pem(ca));
+        if (ca.isEmpty()) {
+            return standard();
+        }
+        PemTrustOptions options = new PemTrustOptions();
+        if (!Files.isDirectory(Path.of(ca))) {
+            return options.addCertValue(ConnectionSettings.pem(ca));
+        }
+        // Like OpenSSL, this trusts only the entries that are named after the hash of a certificate.
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(Path.of(ca), "????????.[0-9]")) {
+            for (Path entry : entries) {
+                if (Files.isReadable(entry)) {
+                    options.addCertValue(ConnectionSettings.pem(entry.toString()));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return options;
     }
 
     /** Keeps a copy of the JVM's certificates, which is used if a Java update deletes their file. Blocks. */

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.magento.plan;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.ApplicationLock;
 import io.github.indexercoordinator.config.Installation;
 import io.github.indexercoordinator.event.TriggerOrigin;
 import io.github.indexercoordinator.indexer.RunPlan;
@@ -53,6 +54,7 @@ final class AfterIndexTest {
                         "search", List.of("search"),
                         "grid", List.of("grid")),
                 Map.of("price", "price_view"),
+                ApplicationLock.ON,
                 List.of());
         fleet = new VirtualFleet(
                 folder,
