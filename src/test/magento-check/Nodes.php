@@ -6,7 +6,7 @@ namespace IndexerCoordinator\Check;
 
 use RuntimeException;
 
-/** Two nodes with indexCron and watch, and their Redis. */
+/** Two nodes of the shop, and their Redis. */
 final class Nodes
 {
     private const RECOMMENDED = ['watchSpacing' => '15s', 'opcache' => true, 'monitorCron' => true];
@@ -47,8 +47,7 @@ final class Nodes
                 'node' => $name,
                 'http' => ['port' => $ports[$name], 'token' => bin2hex(random_bytes(16))],
                 'redis' => ['uris' => ["redis://127.0.0.1:$this->redisPort"], 'waitAfterStart' => false],
-                'magento' => ['root' => getcwd(), 'discover' => true, 'indexCron' => true, 'watch' => '1s']
-                    + $this->settings,
+                'magento' => $this->magentoSection(),
             ] + $this->optionalSections($name), JSON_UNESCAPED_SLASHES));
             $this->running[$name] = new Process("$name.log", $this->launcher, '-c', $file, 'run');
         }
@@ -127,6 +126,14 @@ final class Nodes
     {
         $times = array_map(fn (Process $each): array => $each->cpuSeconds(), [$this->redis, ...$this->running]);
         return [array_sum(array_column($times, 0)), array_sum(array_column($times, 1))];
+    }
+
+    /** @return array<string, mixed> */
+    private function magentoSection(): array
+    {
+        $section = ['root' => getcwd()] + $this->settings;
+        $watch = getenv('WATCH') ?: '1s';
+        return $watch === 'off' ? $section : $section + ['watch' => $watch];
     }
 
     /** @return array<string, mixed> */
