@@ -208,7 +208,9 @@ public final class Decision {
         if (isTakenByExec(ledger, trigger) || slot.isSupersededIn(ledger)) {
             return Want.ofSlot(0, request);
         }
-        if (!terms.queuesWhenBusy() && slot.fellIntoLastRun(ledger, running)) {
+        if (!terms.queuesWhenBusy()
+                && slot.fellIntoLastRun(ledger, running)
+                && PartialRuns.lastRunSuffices(ledger, request)) {
             return Want.ofSlot(ledger.fence(), request);
         }
         if (slot.fellIntoPause(ledger)) {
@@ -367,7 +369,8 @@ public final class Decision {
         long latest = Math.max(locks.clockMicros(), locks.missingClockMicros());
         long received = latest - micros(locks.readAt().minus(trigger.receivedAt()));
         long fence = ledger.fence();
-        if (hasJobRunSince(received, ledger, locks) || (running && !terms.queuesWhenBusy())) {
+        boolean meetsLastRun = hasJobRunSince(received, ledger, locks) || (running && !terms.queuesWhenBusy());
+        if (meetsLastRun && PartialRuns.lastRunSuffices(ledger, trigger.request(locks.clockMicros()))) {
             return fence; // The last run started after the trigger, or covers it under whenBusy: skip.
         }
         if (trigger.id().isEmpty() && !locks.missingStores().isEmpty()) {

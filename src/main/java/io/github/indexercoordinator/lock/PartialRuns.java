@@ -29,6 +29,11 @@ public final class PartialRuns {
         return origin != TriggerOrigin.CHANGELOG && !rebuildsOnlyInvalid(ledger, origin);
     }
 
+    /** Whether the job's last run does all of the work that this trigger requests. */
+    static boolean lastRunSuffices(Ledger ledger, Ledger.Request request) {
+        return isWhole(ledger, ledger.last().info().request()) || !isWhole(ledger, request);
+    }
+
     /** Returns {@code whole} if it is present and {@code request} is partial; otherwise returns {@code request}. */
     static Ledger.Request orWhole(Ledger ledger, Ledger.Request request, Optional<Ledger.Request> whole) {
         return isWhole(ledger, request) ? request : whole.orElse(request);

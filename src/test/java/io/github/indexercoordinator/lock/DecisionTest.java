@@ -92,6 +92,49 @@ final class DecisionTest {
                 .isEqualTo(source);
     }
 
+    private static Ledger partialRunSince(long ago) {
+        long fence = NOW - ago * SECOND;
+        Ledger.Request request = new Ledger.Request("part", "reindex-required", 1);
+        return Ledger.NONE.started(
+                new LastRun(fence, "other", 1, RunInfo.started("web2", request, RunInfo.Reason.TRIGGER, fence)));
+    }
+
+    @Test
+    void fullTriggerIsQueuedBehindAPartialRunAlthoughTheJobSkips() {
+        Ledger running = partialRunSince(9);
+        TriggerRequest slot = new TriggerRequest(
+                Optional.of("slot"),
+                "schedule",
+                RECEIVED_AT,
+                Optional.empty(),
+                Optional.of(RECEIVED_AT.minusSeconds(8)),
+                false);
+
+        for (TriggerRequest full : List.of(trigger("t"), slot, receivedAgo(Duration.ofSeconds(10)))) {
+            Answer queued = decide(running, true, false, SKIP, full);
+            Answer next = decide(completed(queued.ledger()), false, false, SKIP);
+
+            assertThat(queued.kind()).isEqualTo(Kind.WAITS);
+            assertThat(next.kind()).isEqualTo(Kind.GRANTED);
+            assertThat(next.ledger().last().info().source()).isEqualTo(full.source());
+        }
+    }
+
+    @Test
+    void completedPartialRunSettlesNoFullTriggerWithinTheMinimumInterval() {
+        Answer answer = decide(completed(partialRunSince(9)), false, false, SKIP, receivedAgo(Duration.ofSeconds(10)));
+
+        assertThat(answer.kind()).isEqualTo(Kind.GRANTED);
+    }
+
+    @Test
+    void partialRunCoversAnotherPartialTrigger() {
+        TriggerRequest partial = new TriggerRequest(Optional.of("next"), "reindex-required", RECEIVED_AT);
+
+        assertThat(decide(partialRunSince(9), true, false, SKIP, partial).kind())
+                .isEqualTo(Kind.COVERED);
+    }
+
     @Test
     void noRunIsPendingWithoutATrigger() {
         assertEquals(Kind.SETTLED, decide(Ledger.NONE, false, false, QUEUE).kind());
