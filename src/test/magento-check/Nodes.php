@@ -64,9 +64,9 @@ final class Nodes
         unset($this->running[$name]);
     }
 
-    public function stop(): void
+    public function stop(int $signal = SIGTERM): void
     {
-        array_map(fn (Process $node) => $node->stop(), $this->running);
+        array_map(fn (Process $node) => $node->stop($signal), $this->running);
         $this->running = [];
     }
 
@@ -103,10 +103,10 @@ final class Nodes
         return preg_match_all('/lock-won.* indexer=index_cron /', self::logs());
     }
 
-    /** How often the nodes have left a rebuild for later, because a different process held an application lock. */
+    /** How often the nodes have deferred a rebuild or waited, because a different process was rebuilding. */
     public function deferrals(): int
     {
-        return substr_count(self::logs(), 'deferred, because another process holds');
+        return preg_match_all('/deferred, because another process holds|waiting for another process/', self::logs());
     }
 
     /** @return list<int> the sizes of the slices that have ended so far */

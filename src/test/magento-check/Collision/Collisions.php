@@ -36,7 +36,7 @@ final class Collisions
         $this->sides = Options::someOf('SIDES', self::SIDES) ?? self::SIDES;
         $nodes->threads = Options::number('THREADS', 1);
         $first = Options::number('SEED', 1);
-        $scenarios = [...Scenarios::NAMES, ...array_keys(PeriodicReindex::CASES)];
+        $scenarios = [...Scenarios::NAMES, ...NodeScenarios::NAMES, ...array_keys(PeriodicReindex::CASES)];
         foreach (Options::someOf('CASES', $scenarios) ?? $scenarios as $scenario) {
             if ($scenario !== 'random') {
                 $this->trials[$scenario] = [$scenario, $first];
@@ -59,6 +59,9 @@ final class Collisions
         $failed = [];
         foreach ($this->sides as $side) {
             foreach ($this->trials as $name => [$scenario, $seed]) {
+                if ($side === 'cron' && in_array($scenario, NodeScenarios::NAMES, true)) {
+                    continue;
+                }
                 echo gmdate('H:i:s'), " $side, $name\n";
                 mt_srand($seed);
                 if ($side === 'cron') {
@@ -95,6 +98,8 @@ final class Collisions
         $hasEnded = true;
         if ($isPeriodic) {
             $hasEnded = $this->playPeriodic($scenario, $trial, $side);
+        } elseif (in_array($scenario, NodeScenarios::NAMES, true)) {
+            (new NodeScenarios($this->shop, $this->nodes, $this->prices, $trial))->play($scenario);
         } else {
             (new Scenarios($this->shop, $this->prices, $trial))->play($scenario);
         }

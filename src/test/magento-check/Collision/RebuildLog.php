@@ -4,6 +4,7 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Check\Collision;
 
+use IndexerCoordinator\Check\Process;
 use IndexerCoordinator\Check\TestShop;
 
 /** The rebuilds of catalog indexes that the test module has logged since this object was created. */
@@ -13,7 +14,7 @@ final class RebuildLog
     public const SCHEDULED = 'scheduled';
 
     private const FILE = TestShop::WORK . '/rebuilds';
-    private const LINE = '/^(?<time>\S+) (?<side>\w+) (?<event>\w+) (?<indexer>catalog\w+|inventory)\n/m';
+    private const LINE = '/^(?<time>\S+) (?<side>\w+) (?<event>\w+) (?<indexer>catalog\w+|inventory) (?<pid>\d+)\n/m';
     /** Without a lock wait, only a few statements lie between a claim and its rebuild. */
     private const BLOCKED_SECONDS = 5;
 
@@ -50,6 +51,14 @@ final class RebuildLog
             return null;
         }
         return microtime(true) - (float) $last['time'] >= self::BLOCKED_SECONDS ? $last['indexer'] : null;
+    }
+
+    /** Waits until this side's process is gone, and logs the end of its rebuild, which a killed process cannot do. */
+    public function awaitDeathOf(string $side): void
+    {
+        ['indexer' => $indexer, 'pid' => $pid] = array_column($this->events(), null, 'side')[$side];
+        Process::await("the end of process $pid", fn (): bool => !posix_kill((int) $pid, 0));
+        file_put_contents(self::FILE, microtime(true) . " $side end $indexer $pid\n", FILE_APPEND);
     }
 
     public function isAnyRunning(): bool

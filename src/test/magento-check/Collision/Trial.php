@@ -45,6 +45,14 @@ final class Trial
         $this->manual = new Process('manual.log', 'env', ...$environment, ...$command);
     }
 
+    /** Runs cron's index group beside the nodes. The log counts its rebuilds as manual ones. */
+    public function startForgottenCron(): void
+    {
+        putenv('PROBE_SIDE=' . RebuildLog::MANUAL);
+        $this->manual = $this->shop->startCron();
+        putenv('PROBE_SIDE');
+    }
+
     public function isManualRunning(): bool
     {
         return (bool) $this->manual?->isRunning();

@@ -68,7 +68,7 @@ class Rebuilds
 
     private static function log(string $event): void
     {
-        $line = sprintf("%.3f %s %s %s\n", microtime(true), self::side(), $event, self::$indexer);
+        $line = sprintf("%.3f %s %s %s %d\n", microtime(true), self::side(), $event, self::$indexer, getmypid());
         file_put_contents(BP . '/var/probe/rebuilds', $line, FILE_APPEND);
     }
 
