@@ -135,6 +135,7 @@ final class Indexing
 
     public function rebuildIfInvalid(string $id): void
     {
+        $this->storage->fault("before-rebuild-$id");
         if ($this->indexer($id)->isInvalid()) {
             $this->rebuild($id, 'rebuild');
         }

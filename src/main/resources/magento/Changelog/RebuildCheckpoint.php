@@ -27,11 +27,11 @@ final class RebuildCheckpoint
     ) {
     }
 
-    /** @param list<string> $ids the indexers that are about to be rebuilt */
-    public static function record(Shop $shop, array $ids): void
+    /** Call this just before the indexer is rebuilt. */
+    public static function record(Shop $shop, string $indexer): void
     {
         $database = $shop->database;
-        foreach (array_unique(array_merge(...array_map($shop->sharingIndex(...), $ids))) as $id) {
+        foreach ($shop->sharingIndex($indexer) as $id) {
             $view = $shop->indexer($id)->getView();
             $log = new ChangelogTable($database, $view);
             if (!$view->isEnabled() || !$log->exists()) {

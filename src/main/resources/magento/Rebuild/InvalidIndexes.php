@@ -38,6 +38,9 @@ final class InvalidIndexes
     private array $group;
     private bool $isFirstPass;
     private bool $hasRebuilt = false;
+    private bool $isDeferred = false;
+    /** @var list<string> */
+    private array $rebuilt = [];
     /** The indexer whose application lock has deferred a rebuild. The later ones must not overtake that rebuild. */
     private ?string $blocker = null;
 
@@ -45,7 +48,7 @@ final class InvalidIndexes
      * @param list<string> $ids
      * @param array<string, bool> $results by indexer that an earlier pass has handled, whether that succeeded
      */
-    public function __construct(private Shop $shop, private PassReport $report, array $ids, private array $results)
+    public function __construct(private Shop $shop, PassReport $report, array $ids, private array $results)
     {
         $this->group = array_values(array_intersect(array_keys($shop->indexers()), $ids));
         $this->locks = new ApplicationLocks($shop);
@@ -114,6 +117,24 @@ final class InvalidIndexes
         return !in_array(false, $this->results, true);
     }
 
+    /** Whether this pass has left a rebuild for later, because another process holds a lock. */
+    public function isDeferred(): bool
+    {
+        return $this->isDeferred;
+    }
+
+    /** @return list<string> the indexers whose index this pass has rebuilt, purged and left valid */
+    public function rebuilt(): array
+    {
+        return $this->rebuilt;
+    }
+
+    /** @return array<string, bool> the argument for the next pass */
+    public function results(): array
+    {
+        return $this->results;
+    }
+
     /** @return array<string> */
     private function sourcesOf(string $id): array
     {
@@ -164,7 +185,7 @@ final class InvalidIndexes
     private function deferForCron(string $id): void
     {
         $this->pending->noteDue($id);
-        $this->report->markDeferred();
+        $this->isDeferred = true;
         echo "$id: deferred, because Magento's cron is rebuilding; remove the index group from the crontab\n";
     }
 
@@ -174,7 +195,7 @@ final class InvalidIndexes
         if ($id === $locked && $this->shop->indexer($id)->isInvalid()) {
             $this->pending->noteErasedMark($id);
         }
-        $this->report->markDeferred();
+        $this->isDeferred = true;
         echo "$id: deferred, because another process holds the application lock of $locked\n";
     }
 
@@ -195,7 +216,7 @@ final class InvalidIndexes
             (new RejectedProducts($this->shop))->forgetOverflow();
         }
         $this->purges->begin($id);
-        RebuildCheckpoint::record($this->shop, [$id]);
+        RebuildCheckpoint::record($this->shop, $id);
         $rulePrices = $this->rememberRulePrices($id);
         $repair = DueRepair::find($this->shop, $id);
         $counts = $repair->counts ?? new RepairCounts([]);
@@ -213,11 +234,14 @@ final class InvalidIndexes
         }
         // Only now, because a kill during the purge repeats the rebuild.
         $repair?->discard();
+        $indexer = $this->shop->indexer($id);
+        if ($indexer->isValid()) {
+            $this->rebuilt = $this->shop->sharingIndex($id);
+        }
         if (!$succeeded) {
             return false;
         }
 
-        $indexer = $this->shop->indexer($id);
         if ($indexer->isValid()) {
             $duration = gmdate('H:i:s', time() - $started);
             echo "{$indexer->getTitle()} index has been rebuilt successfully in $duration\n";

@@ -35,6 +35,12 @@ final class OutdatedIndexes
         }
     }
 
+    /** Whether the index will be invalidated, whatever becomes of the standing marks. */
+    public function isCertain(string $id): bool
+    {
+        return OutdatedRecord::parse($this->shop->database->flag(self::FLAG . $id))->isCertain;
+    }
+
     public function invalidateReady(): void
     {
         (new UnendedCollisions($this->shop))->review($this);

@@ -32,7 +32,7 @@ final class Pass
             echo "[indexer-coordinator-pass:connected]\n";
             $report = new PassReport($shop->database, self::option('flag'), self::option('pass'));
             Shop::onShutdown($report->sendIfDying(...));
-            (new DeadSessions($shop))->replace(array_filter(explode(',', self::option('locks'))));
+            (new DeadSessions($shop))->replace(self::listOption('locks'));
             $given = self::option('state');
             $next = $task($shop, $given ? json_decode(gzuncompress(base64_decode($given)), true) : [], $report);
             if (is_bool($next)) {
@@ -54,5 +54,11 @@ final class Pass
     public static function option(string $name): string
     {
         return (string) current(preg_filter("/^--$name=/", '', $_SERVER['argv']));
+    }
+
+    /** @return list<string> the values of the argument --NAME=VALUE,... */
+    public static function listOption(string $name): array
+    {
+        return preg_split('/,/', self::option($name), flags: PREG_SPLIT_NO_EMPTY);
     }
 }

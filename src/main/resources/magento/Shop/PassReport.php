@@ -80,6 +80,12 @@ final class PassReport
         $this->results['deferred'] = true;
     }
 
+    /** @param list<string> $ids all indexers that a retry within this run need not rebuild again */
+    public function markRebuilt(array $ids): void
+    {
+        $this->results['rebuilt'] = $ids;
+    }
+
     /** The run fails because a view kills PHP. */
     public function markFatal(string $view, string $error): void
     {

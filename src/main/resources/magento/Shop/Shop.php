@@ -57,7 +57,8 @@ final class Shop
         set_error_handler([new ErrorHandler(), 'handler']);
         $parameters = ['MAGE_RUN_CODE' => 'admin', 'custom_entry_point' => true] + $_SERVER;
         $objects = Bootstrap::create(BP, $parameters)->getObjectManager();
-        if (!$objects->get(DeploymentConfig::class)->get('cron/enabled', 1)) {
+        // A requested rebuild replaces indexer:reindex, which ignores this setting.
+        if (!$objects->get(DeploymentConfig::class)->get('cron/enabled', 1) && !Pass::listOption('rebuild')) {
             echo "Cron is disabled.\n";
             $isFinished = true;
             exit(0);

@@ -267,7 +267,9 @@ final class IndexCronIT {
 
     @Test
     void changesBeforeATriggeredReindexAreNotIndexedAgain() throws Exception {
-        // Keeps the watch from indexing the changes before the reindex does.
+        // The suspension keeps the watch from indexing the changes before the reindex does. Without the application
+        // lock, it would indicate another process's rebuild.
+        shop.set("application-lock", "on");
         shop.database().execute("UPDATE m2_mview_state SET status = 'suspended' WHERE view_id = '" + PRICE + "'");
         shop.change(PRICE, 1);
         shop.change(PRICE, 2);
@@ -275,7 +277,7 @@ final class IndexCronIT {
         node.request(PRICE, "reindex");
         JsonObject released = node.events().first("released", PRICE);
         assertThat(released.getString("outcome")).isEqualTo("succeeded");
-        assertThat(released.getJsonArray("indexes")).containsExactly(PRICE, "catalogsearch_fulltext");
+        assertThat(released.getJsonArray("indexes")).containsExactly(PRICE);
         shop.change(PRICE, 3);
         awaitTrace("purge cat_p_3");
         assertThat(shop.trace()).filteredOn(line -> line.startsWith("index ")).containsExactly("index " + PRICE + " 3");

@@ -163,7 +163,10 @@ final class RebuildRecoveryIT extends PhpScriptFixture {
         shop.change(PRICE, 2);
         PhpRun update = holdAt(PRICE, PhpScript.UPDATE_VIEWS);
         slow.query("COMMIT");
-        run(0, PhpScript.BEFORE_REINDEX, PRICE);
+        // The rebuild records its checkpoint, and fails before Magento has marked the index.
+        shop.set("fault-before-rebuild-" + PRICE, "throw");
+        run(1, PhpScript.REINDEX_INVALID, "--rebuild=" + PRICE);
+        shop.setStatus(PRICE, "valid");
         release(update);
         // Saving a product can touch the indexer's state.
         shop.database().execute("UPDATE m2_indexer_state SET updated = UTC_TIMESTAMP()");

@@ -135,26 +135,18 @@ public record MagentoPlans(
             Optional<List<String>> php,
             ShopJobs current,
             IndexerStates states) {
-        boolean replacesCron = run.onlyInvalid();
-        Optional<List<String>> script =
-                php.map(words -> PhpScript.REINDEX_INVALID.command(words, List.of(locksOption(settings, current))));
-        RunPlan plan = new ReindexPlan(
+        Optional<List<String>> script = php.filter(words -> command.isReindex() || run.onlyInvalid())
+                .map(words -> PhpScript.REINDEX_INVALID.command(words, List.of(locksOption(settings, current))));
+        return new ReindexPlan(
                 run,
                 command,
                 current.related(settings.id()),
                 current.configuration()::reindexes,
                 current::lastRuns,
                 states,
-                replacesCron ? script : Optional.empty(),
+                script,
                 clock,
                 random);
-        // The script that replaces cron records its own checkpoints.
-        if (php.isEmpty() || replacesCron || !command.isReindex()) {
-            return plan;
-        }
-        Set<String> rebuilt = new TreeSet<>(command.ids());
-        command.ids().forEach(id -> rebuilt.addAll(current.configuration().reindexes(id)));
-        return new CheckpointPlan(PhpScript.BEFORE_REINDEX.command(php.get(), rebuilt), plan);
     }
 
     /** The PHP command with which this job can run the scripts of {@code indexCron}; empty if it cannot. */

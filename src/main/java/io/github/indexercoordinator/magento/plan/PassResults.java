@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param held whether the cache tags are held back, because search is unavailable or a purge has failed
  * @param behind the views that are postponed or wait for others
  * @param heldRebuilds the rebuilt indexes whose purge is left to {@code index_cron}
+ * @param rebuilt the requested indexes that the run has rebuilt so far; empty if no pass has listed them
  * @param deferred whether a rebuild waits for an application lock of another process
  * @param error the fatal error in {@code view}
  */
@@ -32,6 +33,7 @@ record PassResults(
         boolean held,
         Set<String> behind,
         Set<String> heldRebuilds,
+        Optional<Set<String>> rebuilt,
         boolean deferred,
         Optional<String> error) {
     static final PassResults NONE = of(JsonObject.of());
@@ -56,6 +58,7 @@ record PassResults(
                 json.getBoolean("held", false),
                 strings(json, "behind"),
                 strings(json, "heldRebuilds"),
+                Optional.of(strings(json, "rebuilt")).filter(ids -> json.containsKey("rebuilt")),
                 json.getBoolean("deferred", false),
                 Optional.ofNullable(json.getString("error")));
     }
@@ -66,7 +69,7 @@ record PassResults(
      */
     PassResults cutShort() {
         return new PassResults(
-                view, changed, changed, /* purged= */ false, held, behind, heldRebuilds, deferred, error);
+                view, changed, changed, /* purged= */ false, held, behind, heldRebuilds, rebuilt, deferred, error);
     }
 
     PassResults followedBy(PassResults later) {
@@ -78,6 +81,7 @@ record PassResults(
                 later.held,
                 later.behind,
                 union(heldRebuilds, later.heldRebuilds),
+                later.rebuilt.or(() -> rebuilt),
                 deferred || later.deferred,
                 later.error);
     }

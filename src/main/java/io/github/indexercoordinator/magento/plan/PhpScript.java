@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 public enum PhpScript {
     UPDATE_VIEWS(IndexerSettings.UPDATE_VIEWS),
     INSPECT_SHOP("inspect-shop.php"),
-    BEFORE_REINDEX("before-reindex.php"),
     REINDEX_INVALID("reindex-invalid.php"),
     EXTENSION_JOBS(IndexerSettings.EXTENSION_JOBS);
 

@@ -63,6 +63,8 @@ final class ReindexPlan implements RunPlan {
     private volatile boolean pollingStatus;
     private volatile boolean restarted;
     private volatile List<String> repaired = List.of();
+    /** The indexes that the script has rebuilt before it was started again. */
+    private volatile Set<String> rebuilt = Set.of();
     /**
      * The indexers that were invalid at the start. Present only if the run rebuilds only invalid indexes and the states
      * could be read.
@@ -230,6 +232,7 @@ final class ReindexPlan implements RunPlan {
     private Next reindex(Duration delay) {
         signs = new OutputSigns();
         begun = clock.instant();
+        rebuilt = passes.results().rebuilt().orElse(rebuilt);
         passes = new Passes(run.indexer(), states);
         return new Next.Command(script.isPresent() ? passes.begin(words()) : words(), delay);
     }
@@ -244,6 +247,10 @@ final class ReindexPlan implements RunPlan {
         List<String> arguments = new ArrayList<>(new TreeSet<>(related));
         if (!repaired.isEmpty()) {
             arguments.add("--reset=" + String.join(",", repaired));
+        }
+        if (!run.onlyInvalid()) {
+            arguments.add("--rebuild=" + (command.ids().isEmpty() ? "*" : String.join(",", command.ids())));
+            arguments.add("--rebuilt=" + String.join(",", new TreeSet<>(rebuilt)));
         }
         return arguments;
     }

@@ -61,12 +61,10 @@ final class PlanDecoratorsTest {
     }
 
     @Test
-    void reindexKeepsItsDelayOutputAndExitCodeAfterACheckpoint() {
-        RunPlan plan = decorate(new CheckpointPlan(List.of("checkpoint"), reindexWithHeldPurge));
+    void reindexKeepsItsDelayOutputAndExitCode() {
+        RunPlan plan = decorate(reindexWithHeldPurge);
 
-        assertThat(answer(plan.begin())).isEqualTo(new Next.Command(List.of("checkpoint"), Duration.ofSeconds(3)));
-        plan.onOutput("from the checkpoint");
-        answer(plan.ended(0));
+        assertThat(answer(plan.begin())).isEqualTo(new Next.Command(List.of("reindex"), Duration.ofSeconds(3)));
         plan.onOutput("from the reindex");
 
         assertThat(answer(plan.ended(3))).isEqualTo(new Next.Done(RunResult.of(3)));

@@ -218,6 +218,18 @@ final class ReindexPlanTest {
         assertThat(plan.ended(137).result()).isEqualTo(new Next.Done(RunResult.of(137)));
     }
 
+    @Test
+    void retryOfATriggeredRebuildLeavesOutWhatTheScriptHasRebuilt() {
+        script = Optional.of(List.of("php"));
+        ReindexPlan plan = plan(RunInfo.NONE);
+        assertThat(words(plan.begin().result())).contains("--rebuild=price", "--rebuilt=");
+        String results = Base64.getEncoder().encodeToString("{\"rebuilt\":[\"price\"]}".getBytes(UTF_8));
+        plan.onOutput("search: error: 1213 Deadlock found");
+        plan.onOutput(RunPlan.CONTROL_PREFIX + "last 0 " + results + "]");
+
+        assertThat(words(plan.ended(1).result())).contains("--rebuild=price", "--rebuilt=price");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "bin/magento, php",
