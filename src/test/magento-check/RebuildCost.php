@@ -19,12 +19,9 @@ final class RebuildCost
         $this->shop->reset();
         $this->nodes->start();
         $this->nodes->trigger('index_cron', '--wait');
-        $magento = $ours = [];
-        foreach (range(1, self::ROUNDS) as $round) {
-            $magento[] = $this->measure('indexer:reindex', fn () => $this->shop->magento('indexer:reindex'));
-            $ours[] = $this->measure('reindex', fn () => $this->nodes->command('reindex'));
-        }
-        printf("reindex uses %.2f times the CPU time\n", min($ours) / min($magento));
+        $this->compare('all indexes');
+        $this->compare('prices and search', 'catalog_product_price');
+        $this->compare('one index', 'catalogsearch_fulltext');
 
         // Without damage, a reindex that does nothing would equal Magento's too.
         $this->shop->sql('TRUNCATE {catalog_product_index_price}');
@@ -33,6 +30,16 @@ final class RebuildCost
         $this->nodes->stop();
         $comparison = new RebuildComparison($this->shop, new SearchEngine($this->shop));
         return $comparison->countWrong('reindex', 'the nodes') === 0;
+    }
+
+    private function compare(string $title, string ...$ids): void
+    {
+        $magento = $ours = [];
+        foreach (range(1, self::ROUNDS) as $round) {
+            $magento[] = $this->measure('indexer:reindex', fn () => $this->shop->magento('indexer:reindex', ...$ids));
+            $ours[] = $this->measure('reindex', fn () => $this->nodes->command('reindex', ...$ids));
+        }
+        printf("%s: reindex uses %.2f times the CPU time\n", $title, min($ours) / min($magento));
     }
 
     private function settle(): void
