@@ -207,7 +207,9 @@ final class MysqlClient {
             ssl.setKeyCertOptions(
                     new PemKeyCertOptions().setCertValue(pem(tls.certificate())).setKeyValue(pem(tls.key())));
         }
-        cipherSuites(tls.ciphers()).forEach(ssl::addEnabledCipherSuite);
+        for (String suite : cipherSuites(tls.ciphers())) {
+            ssl = ssl.addEnabledCipherSuite(suite);
+        }
         return ssl;
     }
 
