@@ -15,6 +15,7 @@ INSERT INTO m2_price_ws1 SELECT entity_id, 2 FROM m2_catalog_product_entity;
 INSERT INTO m2_store VALUES (2, 2, 1);
 CREATE TABLE m2_inventory_stock_sales_channel SELECT 'website' AS type, code, website_id AS stock_id FROM m2_store_website;
 CREATE TABLE m2_inventory_source_item SELECT entity_id + 500 AS source_item_id, sku FROM m2_catalog_product_entity;
+CREATE TABLE m2_inventory_reservation (stock_id INT, sku VARCHAR(64), quantity INT);
 CREATE TABLE m2_inventory_stock_2 (sku VARCHAR(64) PRIMARY KEY, is_salable BOOL DEFAULT 1, quantity INT DEFAULT 5);
 INSERT INTO m2_inventory_stock_2 (sku) SELECT sku FROM m2_catalog_product_entity;
 ALTER TABLE m2_cataloginventory_stock_status ADD qty INT DEFAULT 5, ADD KEY (product_id);

@@ -29,7 +29,8 @@ final class Salability
 
     /**
      * @param list<int> $products
-     * @return list<int> those of them and of their parents that have stock but no price, or a price but no stock
+     * @return list<int> those of them and of their parents that have stock but no price, or a price but no stock.
+     *     A reserved product may have a price or lack it.
      */
     public function mispriced(array $products): array
     {
@@ -38,16 +39,31 @@ final class Salability
         for ($start = 0; $start < count($products); $start += self::BATCH) {
             $family = (new Products($this->database))->withParents(array_slice($products, $start, self::BATCH));
             [$salable, $priced] = [$this->salable($family), $this->priced($family)];
+            $reserved = (new Reservations($this->shop))->websitesOf($family);
             foreach ($family as $id) {
                 [$selling, $pricing] = [$salable[$id] ?? [], $priced[$id] ?? []];
+                $stocked = $selling + ($reserved[$id] ?? []);
                 // If sold-out products keep their prices, each order on another website would queue them.
-                $surplus = $showsSoldOut && $selling ? [] : array_diff_key($pricing, $selling);
+                $surplus = $showsSoldOut && $stocked ? [] : array_diff_key($pricing, $stocked);
                 if ($surplus || array_diff_key($selling, $pricing)) {
                     $mispriced[$id] = true;
                 }
             }
         }
         return array_keys($mispriced);
+    }
+
+    /**
+     * @param list<int> $products
+     * @return list<int> those that no website lists
+     */
+    public function hiddenEverywhere(array $products): array
+    {
+        $hidden = [];
+        foreach ($this->shop->showsSoldOut() ? [] : array_chunk($products, self::BATCH) as $batch) {
+            array_push($hidden, ...Ids::without($batch, array_keys($this->salable($batch))));
+        }
+        return $hidden;
     }
 
     /** @return list<int> all products that lack a price on a website where they are salable */

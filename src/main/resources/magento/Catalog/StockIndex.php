@@ -21,7 +21,7 @@ final class StockIndex
     private string $isSalable;
     private string $quantity;
 
-    public function __construct(private Shop $shop, int $stock)
+    public function __construct(private Shop $shop, private int $stock)
     {
         if ($stock === self::DEFAULT_STOCK) {
             $this->table = 'cataloginventory_stock_status';
@@ -53,6 +53,29 @@ final class StockIndex
     {
         $isSoldOut = "($this->isSalable IS NULL OR {$this->hasUnits()} IS NOT TRUE)";
         return $this->among($this->selectUnsalable(self::STOCK_ITEM) . " AND $isSoldOut", $products);
+    }
+
+    /**
+     * The reservations of an unsalable product count even if they have ended, because the queue consumer marks it as
+     * salable only later. A salable one can still have too few free units for a bundle.
+     *
+     * @param list<int> $products
+     * @return list<int> those that are in stock, and of which orders hold units
+     */
+    public function orderedAmong(array $products): array
+    {
+        $option = $this->shop->stockOption(...);
+        $threshold = "IF({$option('backorders')}, {$option('min_qty')}, GREATEST({$option('min_qty')}, 0))";
+        $isInStock = "$this->quantity > COALESCE($threshold, 0)";
+        if ($this->stock === self::DEFAULT_STOCK) {
+            // Only this index keeps the quantity of a product that is set to "Out of Stock".
+            $isInStock .= ' AND item.is_in_stock IS NOT FALSE';
+        }
+        $sql = "SELECT e.entity_id FROM {catalog_product_entity} e JOIN {{$this->table}} s ON $this->match "
+            . self::STOCK_ITEM . " JOIN {inventory_reservation} r ON r.stock_id = $this->stock AND r.sku = e.sku"
+            . " WHERE e.entity_id IN (?) AND $isInStock"
+            . " GROUP BY e.entity_id HAVING SUM(r.quantity) < 0 OR NOT MAX($this->isSalable)";
+        return (new Products($this->shop->database))->select($sql, $products);
     }
 
     /**

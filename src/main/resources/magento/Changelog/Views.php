@@ -40,6 +40,9 @@ final class Views
     /** @var array<string, list<string>> by view of an extension, the earlier views that it may read */
     public readonly array $awaited;
 
+    /** The head of the search changelog before this process first compared documents. */
+    public ?int $comparedAt = null;
+
     /** @var array<string, list<string>> the views that each view reads from */
     private array $sources = self::UNDECLARED_SOURCES;
 
@@ -121,6 +124,15 @@ final class Views
     public function firstScheduled(string $source, string $dependent): string
     {
         return isset($this->queues[$source]) ? $source : $dependent;
+    }
+
+    /** A comparison of documents makes search load its labels early, so later changes need a new process. */
+    public function beforeComparingDocuments(): void
+    {
+        $search = $this->queues[self::SEARCH] ?? null;
+        if ($this->comparedAt === null && $search?->log->exists()) {
+            $this->comparedAt = $search->log->head();
+        }
     }
 
     /** Whether a product was deleted that the price view, which reports deletions, has not processed. */

@@ -8,16 +8,19 @@ use Closure;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\IdSet;
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Catalog\Reservations;
+use IndexerCoordinator\Cron\Catalog\RuleMatches;
 use IndexerCoordinator\Cron\Catalog\Salability;
 use IndexerCoordinator\Cron\Catalog\StockIndex;
 use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
 use IndexerCoordinator\Cron\Changelog\Views;
+use IndexerCoordinator\Cron\Search\SearchDocuments;
 use IndexerCoordinator\Cron\Shop\Shop;
 
 /**
- * Brings back products that become salable without a trigger, with multi-source inventory. Any update of an unsalable
- * product removes its price, its search document, or a discount that depends on its stock status. After a cancellation,
- * a queue consumer only marks it as salable again, and enabling a source only rebuilds the stock index.
+ * Brings back products that become salable without a trigger, with multi-source inventory. A rebuild or a real change
+ * of an unsalable product removes its price, its search document, or a discount that depends on its stock status. After
+ * a cancellation, a queue consumer only marks it as salable again, and enabling a source only rebuilds the stock index.
  *
  * The repair remembers which products were not salable, and queues each once when that changes. It does not follow the
  * reservations, because they appear before the consumer acts, commit in any order, and are deleted every night.
@@ -140,9 +143,9 @@ final class SalableAgain
         $dependent = $this->views->queues[$this->firstDependent()] ?? null;
         if ($restocked && $dependent?->log->exists()) {
             if ($this->stockRules->exist()) {
-                $this->views->queues[Views::RULES]->requeue($restocked);
+                $this->views->queues[Views::RULES]->requeue($this->needingRules($restocked));
             }
-            $dependent->requeue($restocked);
+            $dependent->requeue($this->needingPrices($restocked));
             ($this->purge)($restocked);
         }
         $record->save();
@@ -244,11 +247,44 @@ final class SalableAgain
             // Only the stock views return bundles and grouped products to stock, when they update a child.
             $this->views->changed(Ids::without($released, $this->products->composite($released)), Views::STOCKS);
             if ($this->stockRules->exist()) {
-                $this->views->changed($products, [Views::RULES]);
+                $this->views->changed($this->needingRules($products), [Views::RULES]);
             }
-            $this->views->changed($products, [$this->firstDependent()]);
+            $this->views->changed($this->needingPrices($products), [$this->firstDependent()]);
             ($this->purge)($products);
         }
+    }
+
+    /**
+     * Another process may have removed anything from a released product, so it is normally updated without evidence.
+     * But that update must not remove a product that is still reserved, such as the same one in a different stock.
+     *
+     * @param list<int> $released
+     * @return list<int>
+     */
+    private function needingRules(array $released): array
+    {
+        $risky = (new Reservations($this->shop))->involving($released);
+        return [...Ids::without($released, $risky), ...(new RuleMatches($this->shop))->differing($risky)];
+    }
+
+    /**
+     * Like needingRules(), for prices and search. These remove nothing if sold-out products are shown.
+     *
+     * @param list<int> $released
+     * @return list<int>
+     */
+    private function needingPrices(array $released): array
+    {
+        $risky = $this->shop->showsSoldOut() ? [] : (new Reservations($this->shop))->involving($released);
+        if (!$risky) {
+            return $released;
+        }
+        $this->views->beforeComparingDocuments();
+        return Ids::distinct([
+            ...Ids::without($released, $risky),
+            ...$this->salability->mispriced($risky),
+            ...(new SearchDocuments($this->shop))->possiblyOutdated($risky),
+        ]);
     }
 
     private static function viewOf(int $stock): string

@@ -4,12 +4,11 @@ declare(strict_types=1);
 
 namespace IndexerCoordinator\Cron\Repair;
 
-use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Catalog\RuleMatches;
 use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Database;
 use IndexerCoordinator\Cron\Shop\Shop;
-use Magento\CatalogRule\Model\ResourceModel\Rule\Collection as Rules;
 
 /**
  * Repairs the damage that saving the stock of a configurable product's child does to the indexes. The saving process
@@ -45,35 +44,9 @@ final class SavedStock
     /** @param list<int> $children */
     private function repair(array $children): void
     {
-        $this->views->changed($this->lackingRules($children), [Views::RULES]);
+        // Only the Admin and cron have the plugins that pass a parent's catalog rules on to its children.
+        $this->views->changed((new RuleMatches($this->shop))->lacking($children), [Views::RULES]);
         $this->markParentsAsSoldOut($children);
-    }
-
-    /**
-     * Only the Admin and cron have the plugins that pass a parent's catalog rules on to its children.
-     *
-     * @param list<int> $children
-     * @return list<int>
-     */
-    private function lackingRules(array $children): array
-    {
-        if (!$this->database->ids('SELECT 1 FROM {catalogrule} WHERE is_active LIMIT 1')) {
-            return [];
-        }
-        $lacking = [];
-        // Loaded for each batch, because a rule remembers its matches.
-        foreach ($this->shop->objects->create(Rules::class)->addFieldToFilter('is_active', 1) as $id => $rule) {
-            $rule->setProductsFilter($children);
-            $sql = 'SELECT product_id, COUNT(DISTINCT website_id) AS websites FROM {catalogrule_product}'
-                . " WHERE rule_id = $id AND product_id IN (?) GROUP BY 1";
-            $indexed = array_column($this->database->rows($sql, $children), 'websites', 'product_id');
-            foreach (array_intersect_key($rule->getMatchingProductIds(), array_flip($children)) as $child => $sites) {
-                if (count(array_filter($sites)) > ($indexed[$child] ?? 0)) {
-                    $lacking[] = $child;
-                }
-            }
-        }
-        return Ids::distinct($lacking);
     }
 
     /**

@@ -6,6 +6,8 @@ namespace IndexerCoordinator\Cron\Repair;
 
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Catalog\Reservations;
+use IndexerCoordinator\Cron\Catalog\StockIndex;
 use IndexerCoordinator\Cron\Changelog\ViewRecord;
 use IndexerCoordinator\Cron\Changelog\Views;
 use IndexerCoordinator\Cron\Shop\Database;
@@ -14,6 +16,7 @@ use IndexerCoordinator\Cron\Shop\Shop;
 /**
  * Notices that a product has been sold out or restocked in the default stock, in a shop that shows sold-out products.
  * They keep their prices there, so only a record reveals it. Their search documents and their parents' prices change.
+ * A reserved product counts as neither.
  */
 final class SoldOutProducts
 {
@@ -38,12 +41,14 @@ final class SoldOutProducts
         $database = $this->shop->database;
         $finder = new Products($database);
         $family = Ids::distinct($finder->withParents($products));
+        $reserved = $this->reservedAmong($family);
+        $family = Ids::without($family, $reserved);
         $rebuilt = (string) $this->shop->indexer(Views::STOCK)->getState()->getUpdated();
         $stored = $view->soldOutSince === $rebuilt ? $database->flag(self::FLAG) : [];
         if (!isset($stored['ids'])) {
-            $queue($family);
+            $queue(Ids::without($family, $finder->withParents($reserved)));
             if (!$stored) {
-                $this->store($database->ids(self::SOLD_OUT . ' LIMIT ' . (Database::MAX_STORED_IDS + 1)));
+                $this->storeAll();
                 $view->soldOutSince = $rebuilt;
             }
             return;
@@ -55,6 +60,25 @@ final class SoldOutProducts
             $queue([...$new, ...$restocked]);
             $this->store([...Ids::without($stored['ids'], $restocked), ...$new]);
         }
+    }
+
+    private function storeAll(): void
+    {
+        $soldOut = $this->shop->database->ids(self::SOLD_OUT . ' LIMIT ' . (Database::MAX_STORED_IDS + 1));
+        if (count($soldOut) <= Database::MAX_STORED_IDS) {
+            // The shipment of their last units must still count as a change.
+            $soldOut = Ids::without($soldOut, $this->reservedAmong($soldOut));
+        }
+        $this->store($soldOut);
+    }
+
+    /**
+     * @param list<int> $products
+     * @return list<int>
+     */
+    private function reservedAmong(array $products): array
+    {
+        return (new Reservations($this->shop))->inStock(StockIndex::DEFAULT_STOCK, $products);
     }
 
     /** @param list<int> $ids */

@@ -23,8 +23,10 @@ final class StockRules
 {
     public const NAME = 'rules on the stock status';
 
-    /** For each stock. Each scan asks Magento about all of them, which takes about a millisecond for each. */
-    private const MAX_UNCONFIRMED = 1000;
+    /** For each stock and scan. Asking Magento about a product takes about a millisecond. */
+    private const MAX_QUESTIONS = 1000;
+    /** Followed by the id of a stock. Exists from an overflow until none of its products is unconfirmed. */
+    private const OVERFLOW = 'unconfirmed_overflow_';
 
     private Products $products;
 
@@ -44,8 +46,7 @@ final class StockRules
     public function addUnconfirmed(UnsalableRecord $record, int $stock, IdSet $updated): void
     {
         $found = $this->unsalableNow($stock, $this->suspects($stock, $updated));
-        $unconfirmed = $record->unconfirmed($stock)->with($found)->ids();
-        $record->setUnconfirmed($stock, IdSet::of(array_slice($unconfirmed, 0, self::MAX_UNCONFIRMED)));
+        $record->setUnconfirmed($stock, $record->unconfirmed($stock)->with($found));
     }
 
     /**
@@ -56,16 +57,42 @@ final class StockRules
     public function findReleased(UnsalableRecord $record, int $stock, StockIndex $index): array
     {
         $unconfirmed = $record->unconfirmed($stock);
-        $record->setUnconfirmed($stock, new IdSet([]));
         if (!$unconfirmed->blocks || !$this->exist()) {
+            $record->setUnconfirmed($stock, new IdSet([]));
+            if ($this->shop->database->flag(self::OVERFLOW . $stock)) {
+                $this->shop->database->setFlag(self::OVERFLOW . $stock, []);
+            }
             return [];
         }
         $confirmed = $index->unsalableAmong($unconfirmed->ids());
         $record->add($stock, $confirmed);
         $open = $unconfirmed->without($confirmed);
-        $remaining = $this->unsalableNow($stock, $open);
-        $record->setUnconfirmed($stock, $remaining);
-        return $open->without($remaining)->ids();
+        $asked = $this->takeTurn($stock, $open);
+        $released = $asked->without($this->unsalableNow($stock, $asked));
+        $record->setUnconfirmed($stock, $open->without($released));
+        return $released->ids();
+    }
+
+    /**
+     * Selects the products that this scan asks about. An overflow invalidates the rules, but only once, because a
+     * rebuild does not end it. Nor does it help the products that are released later, so the scans ask in turns.
+     */
+    private function takeTurn(int $stock, IdSet $open): IdSet
+    {
+        $ids = $open->ids();
+        if (count($ids) <= self::MAX_QUESTIONS) {
+            return $open;
+        }
+        $last = $this->shop->database->flag(self::OVERFLOW . $stock)['last'] ?? null;
+        if ($last === null) {
+            $reason = 'too many reservations are missing from the stock index';
+            (new RequiredRebuilds($this->shop))->add([Products::RULE_DEFINITIONS], $reason);
+        }
+        sort($ids);
+        $waiting = array_filter($ids, fn (int $id): bool => $id > ($last ?? 0));
+        $turn = array_slice([...$waiting, ...$ids], 0, self::MAX_QUESTIONS);
+        $this->shop->database->setFlag(self::OVERFLOW . $stock, ['last' => end($turn)]);
+        return IdSet::of($turn);
     }
 
     /** Leaves out the products for which the index cannot be behind, because asking Magento is slow. */

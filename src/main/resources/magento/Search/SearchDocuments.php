@@ -6,6 +6,7 @@ namespace IndexerCoordinator\Cron\Search;
 
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Catalog\Reservations;
 use IndexerCoordinator\Cron\Catalog\Salability;
 use IndexerCoordinator\Cron\Shop\Shop;
 use Magento\CatalogSearch\Model\Indexer\Fulltext\Action\Full as SearchData;
@@ -27,6 +28,8 @@ final class SearchDocuments
     }
 
     /**
+     * Compares the stores that do not sell from the default stock.
+     *
      * @param list<int> $products
      * @return list<int> those of them and of their parents whose document differs or cannot be read
      */
@@ -34,19 +37,28 @@ final class SearchDocuments
     {
         $stores = (new Salability($this->shop))->storesWithOwnStock();
         $client = $stores && $products ? SearchWrites::checkedClient($this->shop) : null;
-        $outdated = [];
         try {
-            for ($start = 0; $client !== null && $start < count($products); $start += self::BATCH) {
-                $batch = array_slice($products, $start, self::BATCH);
-                $family = Ids::distinct((new Products($this->shop->database))->withParents($batch));
-                foreach ($stores as $store) {
-                    $outdated += array_flip($this->outdatedIn($client, $store, $family));
-                }
-            }
+            return $client === null ? [] : $this->compare($client, $stores, $products);
         } catch (Throwable) {
-            return $products; // The search view meets the same error, and reports it.
+            // The search view meets the same error, and reports it. A reserved product is checked at its release.
+            return Ids::without($products, (new Reservations($this->shop))->involving($products));
         }
-        return array_keys($outdated);
+    }
+
+    /**
+     * Like outdated(), but for all stores, and returns all products if the documents cannot be compared.
+     *
+     * @param list<int> $products
+     * @return list<int>
+     */
+    public function possiblyOutdated(array $products): array
+    {
+        $client = $products ? SearchWrites::checkedClient($this->shop) : null;
+        try {
+            return $client === null ? $products : $this->compare($client, $this->activeStores(), $products);
+        } catch (Throwable) {
+            return $products;
+        }
     }
 
     /**
@@ -58,8 +70,7 @@ final class SearchDocuments
         $client = SearchWrites::checkedClient($this->shop);
         $missing = [];
         try {
-            $stores = $this->shop->database->ids('SELECT store_id FROM {store} WHERE store_id > 0 AND is_active');
-            foreach ($client === null ? [] : $stores as $store) {
+            foreach ($client === null ? [] : $this->activeStores() as $store) {
                 $missing += array_diff_key(...$this->expectedAndStored($client, $store, $products));
             }
         } catch (Throwable) {
@@ -68,15 +79,47 @@ final class SearchDocuments
         return Ids::common($products, array_keys($missing));
     }
 
+    /** @return list<int> */
+    private function activeStores(): array
+    {
+        return $this->shop->database->ids('SELECT store_id FROM {store} WHERE store_id > 0 AND is_active');
+    }
+
     /**
+     * @param list<int> $stores
      * @param list<int> $products
      * @return list<int>
      */
-    private function outdatedIn(SearchWrites $client, int $store, array $products): array
+    private function compare(SearchWrites $client, array $stores, array $products): array
+    {
+        $finder = new Products($this->shop->database);
+        $rows = $this->shop->database->rows('SELECT store_id, website_id FROM {store}', []);
+        $websites = array_column($rows, 'website_id', 'store_id');
+        $outdated = [];
+        foreach (array_chunk($products, self::BATCH) as $batch) {
+            $family = Ids::distinct($finder->withParents($batch));
+            $reserved = (new Reservations($this->shop))->websitesOf([...$family, ...$finder->children($family)]);
+            foreach ($stores as $store) {
+                $reservedHere = array_filter($reserved, fn (array $sites): bool => isset($sites[$websites[$store]]));
+                // The document of a parent includes only its salable children.
+                $leftAlone = $finder->withParents(array_keys($reservedHere));
+                $outdated += array_flip($this->outdatedIn($client, $store, $family, $leftAlone));
+            }
+        }
+        return array_keys($outdated);
+    }
+
+    /**
+     * @param list<int> $products
+     * @param list<int> $leftAlone these count only if their document is missing
+     * @return list<int>
+     */
+    private function outdatedIn(SearchWrites $client, int $store, array $products, array $leftAlone): array
     {
         [$expected, $stored] = $this->expectedAndStored($client, $store, $products);
         $differs = fn (int $id): bool => self::words($stored[$id] ?? []) != self::words($expected[$id] ?? []);
-        return array_values(array_filter($products, $differs));
+        $compared = Ids::without($products, Ids::common($leftAlone, array_keys($stored)));
+        return array_values(array_filter($compared, $differs));
     }
 
     /**

@@ -7,6 +7,7 @@ namespace IndexerCoordinator\Cron\View;
 use Closure;
 use IndexerCoordinator\Cron\Catalog\Ids;
 use IndexerCoordinator\Cron\Catalog\Products;
+use IndexerCoordinator\Cron\Catalog\Reservations;
 use IndexerCoordinator\Cron\Catalog\RuleConditions;
 use IndexerCoordinator\Cron\Catalog\Salability;
 use IndexerCoordinator\Cron\Changelog\RebuildCheckpoint;
@@ -40,8 +41,6 @@ final class ViewDependencies
 
     private Products $products;
     private CategoryMoves $moves;
-    /** The head of the search changelog before this process first compared documents. */
-    private ?int $comparedAt = null;
 
     public function __construct(
         private Shop $shop,
@@ -62,9 +61,8 @@ final class ViewDependencies
     public function indexed(ViewQueue $queue, array $entities, array $except = []): void
     {
         $queue->record->outdated = $this->outdated($queue, $entities);
-        if ($queue->id === Views::SEARCH && $this->comparedAt !== null) {
-            // The comparison has made search load its labels early, so later changes need a new process.
-            $queue->requeue(Ids::common($entities, $queue->log->newest($this->comparedAt, shopOnly: true)));
+        if ($queue->id === Views::SEARCH && $this->views->comparedAt !== null) {
+            $queue->requeue(Ids::common($entities, $queue->log->newest($this->views->comparedAt, shopOnly: true)));
         }
         $products = $this->products->of($queue->id, $entities);
         $attempt = fn (Repair $repair): array => $this->repairs->attempt($queue->id, $repair, $products);
@@ -118,6 +116,7 @@ final class ViewDependencies
         return match ([$dependent, $source]) {
             // Without such a rule, the pages of a whole branch would be purged for nothing.
             [Views::RULES, Products::CATEGORY_TREE] => $rules->dependOnCategories() ? $products : [],
+            [Views::SEARCH, Products::CATEGORY_TREE] => Ids::without($products, $this->postponeUntilRelease($products)),
             // The attribute index reads the websites of children only.
             [Views::ATTRIBUTES, Views::CATEGORIES] => [
                 ...$this->products->linked($products),
@@ -128,14 +127,28 @@ final class ViewDependencies
     }
 
     /**
+     * While no website lists a reserved product, a search update can only remove its document.
+     *
+     * @param list<int> $products
+     * @return list<int> those of them that SalableAgain queues when they are salable
+     */
+    private function postponeUntilRelease(array $products): array
+    {
+        $salability = new Salability($this->shop);
+        $hidden = (new Reservations($this->shop))->involving($salability->hiddenEverywhere($products));
+        $this->repairs->attempt(Views::SEARCH, $this->viewRepairs->watchUnsalable(Views::SEARCH), $hidden);
+        // A product that has been released in the meantime may not be watched.
+        return $salability->hiddenEverywhere($hidden);
+    }
+
+    /**
      * @param list<int> $products
      * @return list<int> the products whose change of stock has not reached the other indexes
      */
     private function staleAfter(string $view, array $products): array
     {
-        $search = $view === Products::INVENTORY ? $this->views->queues[Views::SEARCH] ?? null : null;
-        if ($search?->log->exists() && (new Salability($this->shop))->storesWithOwnStock()) {
-            $this->comparedAt ??= $search->log->head();
+        if ($view === Products::INVENTORY && (new Salability($this->shop))->storesWithOwnStock()) {
+            $this->views->beforeComparingDocuments();
         }
         return [
             ...(new Salability($this->shop))->mispriced($products),
@@ -198,6 +211,10 @@ final class ViewDependencies
     private function requeueAll(ViewQueue $queue, array $entities): void
     {
         $products = $this->products->of($queue->id, $entities);
+        if ($queue->id === Products::INVENTORY) {
+            // If these have really changed, the comparisons after the repeated update find them.
+            $products = Ids::without($products, (new Reservations($this->shop))->involving($products));
+        }
         foreach ($this->views->queues as $id => $dependent) {
             $stale = $queue->id === Products::INVENTORY && in_array($id, [Views::PRICE, Views::SEARCH], true)
                 ? $products

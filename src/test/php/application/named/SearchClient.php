@@ -73,11 +73,12 @@ class SearchClient
     /** The setting "document-ID" replaces the colors of a stored document. */
     private static function documents(array $query): array
     {
+        $store = substr($query['index'], -1);
         $read = fn (string $id): array => ['_id' => $id] + match (Storage::setting("document-$id")) {
             'missing' => ['found' => false],
             'unreadable' => ['error' => ['type' => 'no_shard_available_action_exception']],
-            '' => ['_source' => ['store_id' => '2', 'color' => 'blue red']],
-            default => ['_source' => ['store_id' => '2', 'color' => Storage::setting("document-$id")]],
+            '' => ['_source' => ['store_id' => $store, 'color' => 'blue red']],
+            default => ['_source' => ['store_id' => $store, 'color' => Storage::setting("document-$id")]],
         };
         return ['docs' => array_map($read, $query['body']['ids'])];
     }

@@ -188,6 +188,15 @@ abstract class PhpScriptFixture {
         shop.change(STOCK, product);
     }
 
+    /** Logs a change of the product's stock, as a shipment or a stock feed does. */
+    void saveStock(int stock, int product) throws Exception {
+        if (stock == 1) {
+            shop.change(STOCK, product);
+        } else {
+            shop.change("inventory", 500 + product);
+        }
+    }
+
     /** Returns the report that the last scheduled run stored for {@code doctor}. */
     JsonObject report() throws Exception {
         // The database client doubles each backslash.

@@ -36,15 +36,16 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void cancellationAfterAShipmentRestoresTheProductAndItsParent(int stock) throws Exception {
-        shop.setSalable(stock, 1, false);
+    void cancellationAfterAChangeRestoresTheProductAndItsParent(int stock) throws Exception {
+        shop.reserve(stock, 1);
         saveStock(stock, 1);
+        shop.change(PRICE, 1);
         scheduledRun();
         scheduledRun();
         assertThat(shop.indexRows(stock, 1)).isEmpty();
         assertThat(shop.indexRows(stock, 100)).isEmpty();
 
-        shop.setSalable(stock, 1, true);
+        shop.cancel(stock, 1);
         shop.set("trace", "");
         scheduledRun();
 
@@ -52,34 +53,6 @@ final class SalableAgainIT extends PhpScriptFixture {
         assertThat(shop.indexRows(stock, 100)).isEqualTo(LISTED);
         assertThat(purged()).contains("cat_p_1", "cat_p_100", "cat_c_3");
         assertNextRunIsIdle();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, 2", "2, 1"})
-    void cancellationRestoresAProductThatAnUpdateOfAnotherStockRemoved(int stock, int other) throws Exception {
-        shop.setSalable(stock, 7, false);
-        saveStock(other, 7);
-        scheduledRun();
-        assertThat(shop.indexRows(stock, 7)).isEmpty();
-
-        shop.setSalable(stock, 7, true);
-        scheduledRun();
-
-        assertThat(shop.indexRows(stock, 7)).isEqualTo(LISTED);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void cancellationRestoresADocumentThatACategoryChangeRemoved(int stock) throws Exception {
-        shop.setSalable(stock, 7, false);
-        shop.change(TREE, 4);
-        scheduledRun();
-        assertThat(shop.indexRows(stock, 7)).containsExactly("price");
-
-        shop.setSalable(stock, 7, true);
-        scheduledRun();
-
-        assertThat(shop.indexRows(stock, 7)).isEqualTo(LISTED);
     }
 
     @ParameterizedTest
@@ -500,20 +473,46 @@ final class SalableAgainIT extends PhpScriptFixture {
 
     @Test
     void scanLimitsItsSalabilityChecksWhileTheConsumerIsStopped() throws Exception {
-        addRule(true, STOCK_CONDITION);
-        sql("""
-                INSERT INTO m2_catalog_product_entity (entity_id, sku, price) SELECT seq, seq, 1 FROM seq_5001_to_6100;
-                INSERT INTO m2_cataloginventory_stock_status (product_id, stock_status, source_status)
-                SELECT seq, 1, 1 FROM seq_5001_to_6100;
-                INSERT INTO m2_inventory_reservation SELECT 1, seq, -5 FROM seq_5001_to_6100;
-                INSERT INTO m2_unavailable SELECT 1, seq FROM seq_5001_to_6100;
-                INSERT INTO m2_catalogrule_product_cl (entity_id) SELECT seq FROM seq_5001_to_6100""");
-        shop.set("availability", "");
-        watchRun();
+        reserveTooManyUnnoticed();
 
         assertNextRunIsIdle();
 
         assertThat(salabilityChecks()).hasSize(1000);
+    }
+
+    @Test
+    void eachOverflowOfUnconfirmedProductsInvalidatesTheRulesOnce() throws Exception {
+        String invalidated = "catalogrule_rule: invalidated, because too many reservations";
+        reserveTooManyUnnoticed();
+        assertThat(scheduledRun()).contains(invalidated);
+
+        shop.setStatus("catalogrule_rule", "valid");
+        shop.change(PRODUCT_RULES, 6100);
+        assertThat(scheduledRun() + scheduledRun()).doesNotContain("invalidated");
+
+        sql("UPDATE m2_catalogrule SET is_active = 0");
+        scheduledRun();
+        sql("""
+                UPDATE m2_catalogrule SET is_active = 1;
+                INSERT INTO m2_catalogrule_product_cl (entity_id) SELECT seq FROM seq_5001_to_6100""");
+        watchRun();
+        assertThat(scheduledRun()).contains(invalidated);
+    }
+
+    @Test
+    void productThatIsReleasedAfterTheRebuildForAnOverflowRegainsItsRules() throws Exception {
+        reserveTooManyUnnoticed();
+        scheduledRun();
+        shop.setStatus("catalogrule_rule", "valid");
+        sql("""
+                DELETE FROM m2_unavailable WHERE product_id IN (6000, 6100);
+                DELETE FROM m2_inventory_reservation WHERE sku IN ('6000', '6100')""");
+        shop.set("trace", "");
+
+        scheduledRun();
+        scheduledRun();
+
+        assertThat(indexed(PRODUCT_RULES)).containsExactlyInAnyOrder(6000, 6100);
     }
 
     @ParameterizedTest
@@ -749,15 +748,6 @@ final class SalableAgainIT extends PhpScriptFixture {
         scheduledRun();
     }
 
-    /** Logs a change of the product's stock, as a shipment or a stock feed does. */
-    private void saveStock(int stock, int product) throws Exception {
-        if (stock == 1) {
-            shop.change(STOCK, product);
-        } else {
-            shop.change(INVENTORY, 500 + product);
-        }
-    }
-
     private void makeBundle(int product) throws Exception {
         sql("""
                 UPDATE m2_catalog_product_entity SET type_id = 'bundle' WHERE entity_id = %1$d;
@@ -799,6 +789,20 @@ final class SalableAgainIT extends PhpScriptFixture {
         shop.change(PRODUCT_RULES, product);
         watchRun();
         assertThat(discounted(stock)).doesNotContain(product);
+    }
+
+    /** Has the rule view update 1,100 reserved products that the stock index still lists as salable. */
+    private void reserveTooManyUnnoticed() throws Exception {
+        addRule(true, STOCK_CONDITION);
+        sql("""
+                INSERT INTO m2_catalog_product_entity (entity_id, sku, price) SELECT seq, seq, 1 FROM seq_5001_to_6100;
+                INSERT INTO m2_cataloginventory_stock_status (product_id, stock_status, source_status)
+                SELECT seq, 1, 1 FROM seq_5001_to_6100;
+                INSERT INTO m2_inventory_reservation SELECT 1, seq, -5 FROM seq_5001_to_6100;
+                INSERT INTO m2_unavailable SELECT 1, seq FROM seq_5001_to_6100;
+                INSERT INTO m2_catalogrule_product_cl (entity_id) SELECT seq FROM seq_5001_to_6100""");
+        shop.set("availability", "");
+        watchRun();
     }
 
     private List<String> salabilityChecks() throws Exception {

@@ -71,7 +71,6 @@ public record PhpShop(StandInShop database, Path root) {
                 CREATE TABLE m2_document SELECT * FROM m2_price_ws1;
                 CREATE TABLE m2_discount SELECT * FROM m2_price_ws1;
                 CREATE TABLE m2_unavailable (stock_id INT, product_id INT);
-                CREATE TABLE m2_inventory_reservation (stock_id INT, sku VARCHAR(64), quantity INT);
                 INSERT INTO m2_catalog_category_entity VALUES (3, '1/2/3'), (4, '1/2/4');
                 INSERT INTO m2_catalog_category_product VALUES (4, 7)""");
         set("availability", "on");
@@ -83,6 +82,18 @@ public record PhpShop(StandInShop database, Path root) {
                         + " WHERE product_id = %2$d"
                 : "UPDATE m2_inventory_stock_2 SET is_salable = %b WHERE sku = 'sku-%d'";
         database.execute(statement.formatted(isSalable, product));
+    }
+
+    /** Orders all units of the product. As the queue consumer does, this marks it as unsalable. */
+    public void reserve(int stock, int product) throws Exception {
+        database.execute("INSERT INTO m2_inventory_reservation VALUES (%d, 'sku-%d', -5)".formatted(stock, product));
+        setSalable(stock, product, false);
+    }
+
+    /** Undoes {@link #reserve}. */
+    public void cancel(int stock, int product) throws Exception {
+        database.execute("INSERT INTO m2_inventory_reservation VALUES (%d, 'sku-%d', 5)".formatted(stock, product));
+        setSalable(stock, product, true);
     }
 
     /** Lists the product's index rows on this website: "document", "price", both or neither. */
