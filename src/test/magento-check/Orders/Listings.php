@@ -6,6 +6,7 @@ namespace IndexerCoordinator\Check\Orders;
 
 use IndexerCoordinator\Check\SearchEngine;
 use IndexerCoordinator\Check\TestShop;
+use RuntimeException;
 
 /** What the stores can list: products with a search document and a price, and with stock if the shop requires it. */
 final class Listings
@@ -50,6 +51,23 @@ final class Listings
             }
         }
         return $faults;
+    }
+
+    /**
+     * @param array<string, Listing> $listings
+     * @param list<string> $skus
+     * @return array<string, Listing> those of these products in the stores of a website
+     */
+    public function only(array $listings, array $skus, int $website): array
+    {
+        $selected = [];
+        foreach ($this->shop->sql("SELECT store_id FROM {store} WHERE website_id = $website") as $store) {
+            foreach ($skus as $sku) {
+                $key = "$sku in store {$store['store_id']}";
+                $selected[$key] = $listings[$key] ?? throw new RuntimeException("$key does not exist.");
+            }
+        }
+        return $selected;
     }
 
     /** @return list<array<string, mixed>> */

@@ -5,6 +5,7 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Check\Orders;
 
 use Magento\Catalog\Api\ProductRepositoryInterface;
+use Magento\Framework\Exception\LocalizedException;
 use Magento\Framework\ObjectManagerInterface;
 use Magento\InventoryApi\Api\GetSourceItemsBySkuInterface;
 use Magento\InventoryApi\Api\GetSourcesAssignedToStockOrderedByPriorityInterface;
@@ -25,6 +26,7 @@ use Magento\Sales\Api\OrderManagementInterface;
 use Magento\Sales\Api\OrderRepositoryInterface;
 use Magento\Sales\Api\RefundOrderInterface;
 use Magento\Sales\Api\ShipOrderInterface;
+use Magento\Store\Api\Data\StoreInterface;
 use Magento\Store\Model\StoreManagerInterface;
 use RuntimeException;
 
@@ -48,9 +50,7 @@ final class OrderCalls
     /** Orders as many of these units as are salable, which may be none. */
     public function order(string $sku, int $website, int $units): void
     {
-        $stores = $this->objects->get(StoreManagerInterface::class);
-        $store = $stores->getWebsite($website)->getDefaultStore();
-        $stores->setCurrentStore($store);
+        $store = $this->enter($website);
         $salable = $this->objects->get(GetProductSalableQtyInterface::class)->execute($sku, $this->stockOf($website));
         $product = $this->objects->get(ProductRepositoryInterface::class)->get($sku, false, $store->getId());
         if ($salable < 1 || !$product->isSalable()) {
@@ -65,6 +65,22 @@ final class OrderCalls
         $quote->getPayment()->setMethod('checkmo');
         $this->objects->get(CartRepositoryInterface::class)->save($quote->collectTotals());
         $this->objects->get(CartManagementInterface::class)->placeOrder($quote->getId());
+    }
+
+    /** Prints what a cart charges for one unit. */
+    public function printPrice(string $sku, int $website): void
+    {
+        $store = $this->enter($website);
+        $product = $this->objects->get(ProductRepositoryInterface::class)->get($sku, false, $store->getId());
+        $quote = $this->objects->create(Quote::class)->setStore($store);
+        try {
+            $quote->addProduct($product, 1);
+        } catch (LocalizedException $refusal) {
+            echo "nothing ({$refusal->getMessage()})";
+            return;
+        }
+        $quote->getShippingAddress()->addData(self::ADDRESS);
+        printf('%.2f', $quote->collectTotals()->getSubtotal());
     }
 
     /** Ships as many of these units as are open and in one enabled source, which may be none. */
@@ -107,6 +123,14 @@ final class OrderCalls
         $arguments = $this->objects->create(CreditmemoCreationArgumentsInterface::class);
         $arguments->setExtensionAttributes($returned);
         $this->objects->get(RefundOrderInterface::class)->execute($id, [], false, false, null, $arguments);
+    }
+
+    private function enter(int $website): StoreInterface
+    {
+        $stores = $this->objects->get(StoreManagerInterface::class);
+        $store = $stores->getWebsite($website)->getDefaultStore();
+        $stores->setCurrentStore($store);
+        return $store;
     }
 
     /** @return array<string, int> */

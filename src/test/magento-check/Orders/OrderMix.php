@@ -5,6 +5,7 @@ declare(strict_types=1);
 namespace IndexerCoordinator\Check\Orders;
 
 use IndexerCoordinator\Check\Families;
+use IndexerCoordinator\Check\Process;
 use IndexerCoordinator\Check\SecondStock;
 use IndexerCoordinator\Check\Storefront\Page;
 use IndexerCoordinator\Check\TestShop;
@@ -20,8 +21,10 @@ final class OrderMix
     private const FAMILIES_PER_CATEGORY = 2;
     /** This category has all products, and is disabled at times. */
     private const SALE = 'Probe sale';
-    /** This category has the multipacks, and the products of reserveLastUnits(). */
+    /** This category has the multipacks, their parts and the single products. */
     private const PACKS = 'Probe packs';
+    /** This category has a product whose last units are reserved in both stocks. */
+    private const SHARED = 'Probe shared';
     private const SOURCES = ['default', SecondStock::SOURCE, SecondStock::SPARE_SOURCE];
     private const ALL_UNITS = 100;
     private const ATTEMPTS = 3;
@@ -63,6 +66,8 @@ final class OrderMix
             ['setStock', $second, SecondStock::SPARE_SOURCE, 3],
             ['setStock', ['orders-part-0', 'orders-part-1'], 'default', 7],
             ['setStock', ['orders-part-0', 'orders-part-1'], SecondStock::SOURCE, 7],
+            ['setStock', ['orders-shared'], 'default', 3],
+            ['setStock', ['orders-shared'], SecondStock::SOURCE, 3],
             // Stock on the other website would keep these from being indexed when their last units are reserved.
             ['setStock', ['orders-single-0'], 'default', 2],
             ['setStock', ['orders-single-0'], SecondStock::SOURCE, 0],
@@ -74,21 +79,39 @@ final class OrderMix
     }
 
     /**
-     * In each stock, two orders leave a part salable but too scarce for its multipack, and two take all units of a
-     * single product. Random steps rarely do that without a later change that repairs the product by chance.
+     * In each stock, two orders leave a part salable but too scarce for its multipack. Others take all units of a
+     * single product, of a family's child, and of a product that is reserved in the other stock too. Random steps
+     * rarely do that without a later change that repairs the product by chance.
      *
-     * @return array{list<int>, list<int>} the first orders and the second ones. Cancelling either makes all salable.
+     * @return list<LastUnits>
      */
-    public function reserveLastUnits(): array
+    public function lastUnits(): array
     {
-        $first = $second = [];
+        $cases = [];
         foreach ($this->websites as $position => $website) {
-            $first[] = $this->place("orders-part-$position", $website, 3);
-            $second[] = $this->place("orders-part-$position", $website, 2);
-            $first[] = $this->place("orders-single-$position", $website, 1);
-            $second[] = $this->place("orders-single-$position", $website, 1);
+            [$part, $single, $child] = ["orders-part-$position", "orders-single-$position", "orders-$position-1"];
+            $parents = ["orders-$position-configurable", "orders-$position-bundle", "orders-$position-grouped"];
+            $cases[] = new LastUnits($part, $website, 3, 2, [$part, "orders-pack-$position"]);
+            $cases[] = new LastUnits($single, $website, 1, 1, [$single]);
+            $cases[] = new LastUnits($child, $website, 1, 2, [$child, ...$parents]);
+            $cases[] = new LastUnits('orders-shared', $website, 1, 2, ['orders-shared']);
         }
-        return [$first, $second];
+        return $cases;
+    }
+
+    public function chargedPrice(string $sku, int $website): string
+    {
+        return Process::run(...TestShop::callCommand([['printPrice', $sku, $website]]));
+    }
+
+    public function place(string $sku, int $website, int $units): int
+    {
+        $earlier = $this->lastOrder();
+        $this->call('order', $sku, $website, $units);
+        if ($this->lastOrder() === $earlier) {
+            throw new RuntimeException("$sku is not salable on the website $website.");
+        }
+        return $this->lastOrder();
     }
 
     public function ship(int $order): void
@@ -112,7 +135,7 @@ final class OrderMix
     {
         $pages = [];
         $categories = array_map(self::categoryOf(...), range(0, self::FAMILIES - 1, self::FAMILIES_PER_CATEGORY));
-        foreach ([...$categories, self::PACKS] as $name) {
+        foreach ([...$categories, self::PACKS, self::SHARED] as $name) {
             $pages[$name] = Page::ofCategory($this->families->categoryId($name), 'product_list_order=name');
         }
         return $pages;
@@ -175,16 +198,6 @@ final class OrderMix
         }
     }
 
-    private function place(string $sku, int $website, int $units): int
-    {
-        $earlier = $this->lastOrder();
-        $this->call('order', $sku, $website, $units);
-        if ($this->lastOrder() === $earlier) {
-            throw new RuntimeException("$sku is not salable on the website $website.");
-        }
-        return $this->lastOrder();
-    }
-
     private function lastOrder(): int
     {
         return (int) $this->shop->sql('SELECT MAX(entity_id) AS id FROM {sales_order}')[0]['id'];
@@ -226,7 +239,7 @@ final class OrderMix
     /** @return list<array<string, mixed>> */
     private function packRows(): array
     {
-        $rows = [];
+        $rows = [$this->families->simple('orders-shared', self::SHARED)];
         foreach (range(0, self::FAMILIES - 1) as $family) {
             $rows[] = $this->families->multipack("orders-$family-pack", "orders-$family-0", 2, self::PACKS);
         }

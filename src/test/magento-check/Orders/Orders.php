@@ -8,6 +8,7 @@ use IndexerCoordinator\Check\Nodes;
 use IndexerCoordinator\Check\Options;
 use IndexerCoordinator\Check\Process;
 use IndexerCoordinator\Check\SearchEngine;
+use IndexerCoordinator\Check\Storefront\Content;
 use IndexerCoordinator\Check\Storefront\PageCache;
 use IndexerCoordinator\Check\TestShop;
 use IndexerCoordinator\Check\Varnish;
@@ -22,6 +23,7 @@ final class Orders
     private const PENDING = '2, 3, 5';
     private const SECONDS_TO_RETURN = 120;
     private const RULE = 'Probe stock';
+    private const SOLD_OUT_RULE = 'Probe sold out';
 
     private OrderMix $mix;
     private Listings $listings;
@@ -43,7 +45,8 @@ final class Orders
                 $passed = $this->trial("$settings, sold-out products $soldOut", $soldOut === 'shown') && $passed;
             }
         }
-        $this->shop->sql("DELETE FROM {catalogrule} WHERE name = '" . self::RULE . "'");
+        $names = "'" . self::RULE . "', '" . self::SOLD_OUT_RULE . "'";
+        $this->shop->sql("DELETE FROM {catalogrule} WHERE name IN ($names)");
         return $passed;
     }
 
@@ -81,27 +84,89 @@ final class Orders
         return $listed > 0 && !$faults;
     }
 
-    /** @return list<string> the differences from the listings before the orders */
+    /** @return list<string> the differences from the shop before the orders */
     private function cancelLastUnits(bool $showsSoldOut): array
     {
-        $expected = $this->listings->read($showsSoldOut);
+        $cases = $this->mix->lastUnits();
         $this->settle();
+        $expected = $this->listings->read($showsSoldOut);
+        $pages = array_map($this->cache->render(...), $this->mix->listings());
+        $prices = array_map(fn (LastUnits $case) => $this->mix->chargedPrice($case->sku, $case->website), $cases);
+        $orders = $this->reserveAndShip($cases);
+
+        $faults = [];
+        foreach ($cases as $index => $case) {
+            // The pause keeps a repair from hiding what a customer would meet before it.
+            $this->pause();
+            $this->mix->cancel($orders[$index]);
+            $this->awaitConsumers();
+            $returning = $this->listings->only($expected, $case->returning, $case->website);
+            $found = $this->listings->faults($this->listings->read($showsSoldOut), $returning);
+            $price = $this->mix->chargedPrice($case->sku, $case->website);
+            if ($price !== $prices[$index] || !is_numeric($price)) {
+                $found[] = "a cart charges $price instead of $prices[$index]";
+            }
+            if ($case->website === $cases[0]->website) {
+                $found = [...$found, ...$this->renderFaults($pages, $case->returning)];
+            }
+            $prefix = "directly after $case->sku was cancelled on website $case->website, ";
+            $faults = [...$faults, ...preg_filter('/^/', $prefix, $found)];
+            $this->resume();
+        }
+        $found = $this->listings->faults($this->listings->read($showsSoldOut), $expected);
+        return [...$faults, ...preg_filter('/^/', 'after the last units were cancelled, ', $found)];
+    }
+
+    /**
+     * @param list<LastUnits> $cases
+     * @return list<int> for each, the order that remains open
+     */
+    private function reserveAndShip(array $cases): array
+    {
         // The consumer acts before the views, as is usual while watchSpacing delays a run.
-        $this->nodes->command('pause', 'index_cron');
-        [$shipped, $cancelled] = $this->mix->reserveLastUnits();
+        $this->pause();
+        $shipped = $open = [];
+        foreach ($cases as $case) {
+            $shipped[] = $this->mix->place($case->sku, $case->website, $case->shippedUnits);
+            $open[] = $this->mix->place($case->sku, $case->website, $case->cancelledUnits);
+        }
+        $this->awaitConsumers();
         array_map($this->mix->ship(...), $shipped);
         $this->awaitConsumers();
+        $this->resume();
+        return $open;
+    }
+
+    /**
+     * @param array<string, Content> $earlier the listings of the default website, by name
+     * @param list<string> $skus each is also the name of its product
+     * @return list<string>
+     */
+    private function renderFaults(array $earlier, array $skus): array
+    {
+        $faults = [];
+        $pattern = '/(?<=^|, )(' . implode('|', $skus) . ') [^,]*/';
+        foreach ($this->mix->listings() as $name => $page) {
+            if (preg_match_all($pattern, "$earlier[$name]", $entries)) {
+                $content = $this->cache->render($page);
+                foreach (array_diff($entries[0], explode(', ', "$content")) as $entry) {
+                    $faults[] = "$name lacks \"$entry\": $content";
+                }
+            }
+        }
+        return $faults;
+    }
+
+    private function pause(): void
+    {
+        $this->nodes->command('pause', 'index_cron');
+        Process::await('the running jobs', $this->nodes->areIdle(...));
+    }
+
+    private function resume(): void
+    {
         $this->nodes->command('resume', 'index_cron');
         $this->settle();
-
-        array_map($this->mix->cancel(...), $cancelled);
-        $this->awaitConsumers();
-        $deadline = time() + self::SECONDS_TO_RETURN;
-        do {
-            sleep(1);
-            $faults = $this->listings->faults($this->listings->read($showsSoldOut), $expected);
-        } while ($faults && time() < $deadline);
-        return preg_filter('/^/', 'after the last units were cancelled, ', $faults);
     }
 
     private function reset(bool $showsSoldOut): void
@@ -116,6 +181,8 @@ final class Orders
         $this->mix->reset();
         $isInStock = ['attribute' => 'quantity_and_stock_status', 'operator' => '==', 'value' => '1'];
         $this->shop->replaceRule(self::RULE, $isInStock);
+        $rule = $this->shop->replaceRule(self::SOLD_OUT_RULE, ['value' => '0'] + $isInStock);
+        $this->shop->sql("UPDATE {catalogrule} SET discount_amount = 50 WHERE rule_id = $rule");
         $this->rebuild();
     }
 
