@@ -134,9 +134,9 @@ output:
   # false: job output is not copied to the node's log.
   log: true
 
-# See docs/reference/magento.md.
+# Only root is needed. See docs/magento.md.
 magento:
-  # Magento's root directory. Its app/etc/env.php supplies the MySQL settings that are not set here.
+  # Magento's root directory. Its app/etc/env.php supplies the MySQL settings that are not set here, including TLS.
   root: ""
   # The next two keys are true if env.php supplies the database, unless a job of your own runs the "index" cron group.
   # Adds Magento's indexers and their groups as jobs. Keys under "jobs" override them.

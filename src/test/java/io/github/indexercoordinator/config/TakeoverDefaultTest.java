@@ -72,8 +72,8 @@ final class TakeoverDefaultTest {
     @Test
     void earlyTakeoverIsOnWithTheDocumentedOpcacheOptions() throws Exception {
         List<String> examples = MarkdownPage.read(Path.of("docs/magento.md")).codeBlocks("yaml");
-        assertThat(examples.get(0)).contains("opcache: true");
-        assertThat(enabled(examples.get(0))).containsExactly("index_cron", "price");
+        assertThat(examples.get(1)).contains("opcache: true");
+        assertThat(enabled(examples.get(1))).containsExactly("index_cron", "price");
     }
 
     @ParameterizedTest

@@ -280,6 +280,7 @@ final class EarlyTakeoverIT {
                         .replace("'shop'", "'" + server.user() + "'"));
         settings = LONG_LEASE
                 + MarkdownPage.read(Path.of("docs/magento.md"))
+                        .section("Choose options")
                         .codeBlocks("yaml")
                         .get(0)
                         .replaceFirst("redis: .*", redisAlone())
