@@ -17,11 +17,6 @@ use IndexerCoordinator\Cron\View\ViewsPass;
 // Arguments: [--views-only] [--keep-unchanged-listings] [--after-crash] [--died=BASE64] [--died-in=VIEW]
 //            [INDEXER=BACKLOG_LIMIT]...
 Pass::run(static function (Shop $shop, array $given, PassReport $report): Pass|bool {
-    if (!(new CronLocks($shop))->exclude(Shop::UPDATE_VIEWS)) {
-        $report->markDeferred();
-        echo "deferred, because Magento's cron is updating the views; remove the index group from the crontab\n";
-        return true;
-    }
     $arguments = array_slice($_SERVER['argv'], 1);
     $limits = [];
     foreach (preg_grep('/=\d+$/', $arguments) ?: [] as $argument) {
@@ -29,6 +24,12 @@ Pass::run(static function (Shop $shop, array $given, PassReport $report): Pass|b
         $limits[$indexer] = (int) $limit;
     }
     $state = RunState::import($given);
+    $crash = Crash::fromArguments($arguments);
+    if (!(new CronLocks($shop))->exclude(Shop::UPDATE_VIEWS)) {
+        $report->markDeferred();
+        echo "deferred, because Magento's cron is updating the views; remove the index group from the crontab\n";
+        return !$state->failed && !$state->excluded && !$crash->isInThisRun;
+    }
     $pass = new ViewsPass(
         $shop,
         $state,
@@ -36,5 +37,5 @@ Pass::run(static function (Shop $shop, array $given, PassReport $report): Pass|b
         scheduled: !in_array('--views-only', $arguments, true),
         keepsUnchangedListings: in_array('--keep-unchanged-listings', $arguments, true)
     );
-    return $pass->run(new BacklogLimits($shop, $limits, $state), Crash::fromArguments($arguments));
+    return $pass->run(new BacklogLimits($shop, $limits, $state), $crash);
 });

@@ -24,6 +24,8 @@ final class RequestedRebuild
 
     /** @var list<string> the named indexers and their dependents */
     private array $requested;
+    /** @var list<string> the dependents that are left until the operator resumes them */
+    private array $suspended;
     /** @var list<string> */
     private array $rebuilt;
     /** @var array<string, bool> the results of the current round */
@@ -37,10 +39,11 @@ final class RequestedRebuild
      */
     public function __construct(private Shop $shop, private PassReport $report, private array $named, array $state)
     {
-        if ($named === [self::ALL]) {
-            $this->named = array_keys($shop->indexers());
-        }
-        $this->requested = $this->withDependents($this->named);
+        $all = $this->withDependents($named === [self::ALL] ? array_keys($shop->indexers()) : $named);
+        $this->named = array_values(array_diff($named, [self::ALL]));
+        $isSuspended = fn (string $id): bool => $shop->indexer($id)->getStatus() === 'suspended';
+        $this->suspended = array_values(array_filter(array_diff($all, $this->named), $isSuspended));
+        $this->requested = array_values(array_diff($all, $this->suspended));
         $this->rebuilt = $state['rebuilt'];
         $this->results = $state['results'] ?? [];
         $this->round = $state['round'] ?? 1;
@@ -71,6 +74,7 @@ final class RequestedRebuild
 
         // All at once, so that the nodes rebuild the dependents even if this run fails or is cancelled.
         array_map($this->shop->invalidate(...), $this->due());
+        (new RequiredRebuilds($this->shop))->add($this->suspended, 'its rebuild was requested');
         $next = $indexes->rebuildNext();
         $this->noteRebuilt($indexes->rebuilt());
         if ($next instanceof Pass) {

@@ -52,7 +52,10 @@ final class DeadSessions
             $this->shop->database->execute("KILL IS_USED_LOCK('$marker')");
             echo "ended the database session of an interrupted run\n";
         } catch (Exception $error) {
-            echo "cannot end the database session of an interrupted run: {$error->getMessage()}\n";
+            // The session may have just ended by itself.
+            if ($this->isTaken($marker, self::CLOSING_SECONDS)) {
+                echo "cannot end the database session of an interrupted run: {$error->getMessage()}\n";
+            }
             return;
         }
         if ($this->isTaken($marker, self::ROLLBACK_SECONDS)) {

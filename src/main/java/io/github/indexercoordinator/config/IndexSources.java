@@ -18,6 +18,7 @@ public final class IndexSources {
 
     private static final String REINDEX = "indexer:reindex";
     private static final Pattern LAUNCHER = Pattern.compile("(.*/)?indexer-coordinator([^/]*\\.jar)?");
+    private static final Pattern FURTHER_STEP = Pattern.compile("&&|;|\\n.");
     private static final Pattern INDEX_CRON_GROUP = Pattern.compile("cron:run .*--group[= ]index( |$)");
 
     private final Collection<IndexerSettings> jobs;
@@ -80,6 +81,17 @@ public final class IndexSources {
                         || !rebuiltBy(job).isEmpty())
                 .map(IndexerSettings::id)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Those {@link #jobs} that are an indexer's own job, or whose command has no further step. */
+    Set<String> jobsThatOnlyIndex() {
+        Set<String> found = jobs();
+        jobs.stream()
+                .filter(job -> !rebuilds.containsKey(job.id()))
+                .filter(job ->
+                        FURTHER_STEP.matcher(String.join(" ", job.command())).find())
+                .forEach(job -> found.remove(job.id()));
+        return found;
     }
 
     /** Whether the job runs Magento's {@code index} cron group, which rebuilds whichever indexes are invalid. */

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -16,9 +15,6 @@ import java.util.stream.Stream;
  * @param root the Magento root directory; empty if the default is false for all jobs
  */
 record TakeoverDefault(Optional<Path> root) {
-    /** Matches a PHP binary and its options. The words are joined by NUL, which no argument contains. */
-    private static final Pattern PLAIN_PHP = Pattern.compile("([^\0]*/)?php[0-9.]*(\0(-[cd]\0?[^\0]+|-[fn]))*+");
-
     /**
      * Evaluates the conditions that are the same for all jobs.
      *
@@ -30,7 +26,8 @@ record TakeoverDefault(Optional<Path> root) {
         // more than PHP and its options, those runs may do their work outside this server.
         boolean local = commands.stream()
                 .filter(command -> command.contains(IndexerSettings.UPDATE_VIEWS))
-                .allMatch(command -> isPlainPhp(command.subList(0, command.indexOf(IndexerSettings.UPDATE_VIEWS))));
+                .allMatch(command ->
+                        PhpCommand.isPlain(command.subList(0, command.indexOf(IndexerSettings.UPDATE_VIEWS))));
         return new TakeoverDefault(root.filter(shop -> local));
     }
 
@@ -52,10 +49,6 @@ record TakeoverDefault(Optional<Path> root) {
                 && command.contains(indexer)
                 && Stream.of("", "./", shop + "/")
                         .anyMatch(path -> command.get(name - 1).equals(path + "bin/magento"))
-                && (name == 1 || isPlainPhp(command.subList(0, name - 1)));
-    }
-
-    private static boolean isPlainPhp(List<String> words) {
-        return PLAIN_PHP.matcher(String.join("\0", words)).matches();
+                && (name == 1 || PhpCommand.isPlain(command.subList(0, name - 1)));
     }
 }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.indexercoordinator.testing.CoordinatorProcess;
 import io.github.indexercoordinator.testing.PhpRun;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -117,6 +120,24 @@ final class TriggeredRebuildIT extends ReindexFixture {
 
         assertThat(outcome(node, "nightly")).isEqualTo("succeeded");
         assertThat(rebuilds()).contains(RULE, PRICE, SEARCH, GRID).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void jobWithoutAnyLockOnItsIndexesKeepsItsOwnCommand() throws Exception {
+        Path command = Files.writeString(shop.root().resolve("bin/magento"), "#!/bin/sh\ntouch plain-command\n");
+        Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwxr-xr-x"));
+        reconfigure("[sh, nightly]", "[bin/magento, \"indexer:reindex\"]");
+        Path settings = shop.root().resolve("app/etc/env.php");
+        Files.writeString(
+                settings,
+                Files.readString(settings)
+                        .replace("'use_application_lock' => true", "'use_application_lock' => false"));
+        Node node = startNode();
+
+        node.request("nightly", "night");
+
+        eventually("the command has run", () -> Files.exists(shop.root().resolve("plain-command")));
+        assertThat(rebuilds()).isEmpty();
     }
 
     @Test

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a run of Magento's view updates that takes several passes, with scripted commands. */
@@ -66,6 +67,19 @@ final class RunPassesTest {
     private void endPass(int number, String report) {
         fleet.command(number).print(report);
         fleet.command(number).exit(report.equals(LAST) ? 0 : 75);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            [php, -d, memory_limit=4G, update-views.php] | true
+            [docker, exec, shop, php, update-views.php]  | false
+            """)
+    void onlyPhpThatEndsWithItsRunHasItsSessionMarked(String command, boolean marked) throws Exception {
+        fleet.start("jobs: { views: { command: %s } }".formatted(command), "web1");
+        fleet.trigger("web1", "views", "first");
+
+        assertThat(fleet.command(0).command().command().stream().anyMatch(word -> word.matches("--locks=.+\\.views")))
+                .isEqualTo(marked);
     }
 
     @Test

@@ -77,6 +77,13 @@ final class CronLocksIT extends ManualReindexFixture {
     }
 
     @Test
+    void deferralDoesNotHideTheDeathOfAnEarlierPass() throws Exception {
+        var unused = cronRuns(UPDATE);
+
+        assertThat(run(1, PhpScript.UPDATE_VIEWS, "--after-crash")).contains("Magento's cron is updating the views");
+    }
+
+    @Test
     void shortCronJobIsAwaited() throws Exception {
         MysqlProbe cron = cronRuns(UPDATE);
         shop.change(GRID, 7);

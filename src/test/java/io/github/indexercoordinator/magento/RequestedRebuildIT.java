@@ -113,13 +113,25 @@ final class RequestedRebuildIT extends ManualReindexFixture {
         assertThat(finish(1, request("missing"))).contains("missing: error: Magento has no such indexer");
 
         shop.setStatus(SEARCH, "suspended");
-        assertThat(finish(1, request(PRICE))).contains(SEARCH + ": error: suspended");
+        assertThat(finish(1, request(SEARCH))).contains(SEARCH + ": error: suspended");
 
         sql("UPDATE m2_indexer_state SET status = 'working', updated = '2020-01-01' WHERE status = 'suspended'");
         assertThat(finish(1, request(PRICE))).contains(SEARCH + ": error: the index is locked");
 
         assertThat(shop.database().state(PRICE)).isEqualTo("valid");
         assertThat(shop.rebuilds()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {PRICE, "*"})
+    void suspendedIndexThatWasNotNamedIsRebuiltOnceItIsResumed(String requested) throws Exception {
+        shop.setStatus(SEARCH, "suspended");
+
+        assertThat(finish(0, request(requested))).contains(SEARCH + ": will be invalidated once it is resumed");
+        assertThat(shop.rebuilds()).contains(ours(PRICE)).doesNotContain(ours(SEARCH));
+
+        shop.setStatus(SEARCH, "valid");
+        assertThat(laterRebuilds()).containsExactly(ours(SEARCH));
     }
 
     @Test

@@ -93,6 +93,7 @@ final class ShopDefaultsTest {
             strings = {
                 "jobs: { price: {}, index_cron: { command: [bin/magento, 'cron:run', --group=index] } }",
                 "jobs: { price: {}, index_cron: { command: [] } }",
+                "jobs: { price: {}, index_cron: { command: [php, update-views.php], schedule: '* * * * *' } }",
                 "jobs: { price: {}, indexing: { command: 'bin/magento cron:run --group index' } }",
                 "jobs: { price: {} }\nmysql: { uri: '' }",
                 "jobs: { price: {} }\nmysql: { uri: 'mysql://other@db2/locks' }"
@@ -137,6 +138,26 @@ final class ShopDefaultsTest {
         assertThat(configuration.hash()).isEqualTo(hash);
         assertThat(enabledJobs(load("magento: { root: shop, indexCron: false }\n" + FEED)))
                 .containsExactly("feed");
+    }
+
+    @Test
+    void withoutTheLockAJobThatAlsoDoesOtherWorkStaysEnabled() throws Exception {
+        envPhp("", "[]");
+
+        assertThat(enabledJobs(load(ROOT + "jobs: { import: { command: './import && bin/magento indexer:reindex' } }")))
+                .containsExactly("import");
+    }
+
+    @Test
+    void configuredJobKeepsTheGroupLocksThatItHadWithoutDiscovery() throws Exception {
+        String jobs = "jobs: { price: {}, backup: { command: [dump], group: all } }";
+        Configuration old = load("magento: { root: shop, discover: false, indexCron: false }\n" + jobs);
+        Configuration current = load(ROOT + jobs);
+
+        for (String job : List.of("price", "backup")) {
+            assertThat(current.groupLocks(job)).isNotEmpty().containsAll(old.groupLocks(job));
+        }
+        assertThat(current.groupLocks("price")).containsAnyElementsOf(current.groupLocks("search"));
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.github.indexercoordinator.magento.plan;
 
+import io.github.indexercoordinator.config.ApplicationLock;
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
 import io.github.indexercoordinator.config.IndexSources;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.config.PhpCommand;
 import io.github.indexercoordinator.indexer.RunPlan;
 import io.github.indexercoordinator.indexer.RunPlans;
 import io.github.indexercoordinator.indexer.RunStart;
@@ -68,7 +70,7 @@ public record MagentoPlans(
         }
         if (settings.runsExtensionJobs()) {
             List<String> command = new ArrayList<>(settings.command());
-            command.add(locksOption(settings, current));
+            command.add(locksOption(settings, PhpScript.EXTENSION_JOBS.interpreterIn(command), current));
             return new ExtensionJobsPlan(command, new Passes(run.indexer(), states));
         }
         RunPlan plan = ReindexCommand.in(settings.command())
@@ -81,8 +83,14 @@ public record MagentoPlans(
                 .orElse(plan);
     }
 
-    /** Names the run's locks for {@code DeadSessions.php}. The prefix keeps different fleets apart. */
-    private static String locksOption(IndexerSettings settings, ShopJobs current) {
+    /**
+     * Names the run's locks for {@code DeadSessions.php}. The prefix keeps different fleets apart. It names none if PHP
+     * may outlive its run, because that process would reconnect and continue without its application locks.
+     */
+    private static String locksOption(IndexerSettings settings, List<String> php, ShopJobs current) {
+        if (!PhpCommand.isPlain(php) && !settings.policy().earlyTakeover()) {
+            return "--locks=";
+        }
         String fleet = current.configuration().names();
         return settings.lockNames().stream()
                 .map(lock -> fleet + "." + lock)
@@ -90,7 +98,8 @@ public record MagentoPlans(
     }
 
     private static List<String> viewSettings(IndexerSettings settings, ShopJobs current) {
-        List<String> arguments = new ArrayList<>(List.of(locksOption(settings, current)));
+        List<String> arguments = new ArrayList<>();
+        arguments.add(locksOption(settings, PhpScript.interpreterOf(settings), current));
         if (current.configuration().magentoKeepsUnchangedListings()) {
             arguments.add("--keep-unchanged-listings");
         }
@@ -136,7 +145,8 @@ public record MagentoPlans(
             ShopJobs current,
             IndexerStates states) {
         Optional<List<String>> script = php.filter(words -> command.isReindex() || run.onlyInvalid())
-                .map(words -> PhpScript.REINDEX_INVALID.command(words, List.of(locksOption(settings, current))));
+                .filter(words -> keepsOtherRebuildsOut(settings, command, current))
+                .map(words -> PhpScript.REINDEX_INVALID.command(words, List.of(locksOption(settings, words, current))));
         return new ReindexPlan(
                 run,
                 command,
@@ -147,6 +157,24 @@ public record MagentoPlans(
                 script,
                 clock,
                 random);
+    }
+
+    /**
+     * The script invalidates its indexes, which makes the nodes rebuild them too. A job under another name therefore
+     * needs their groups, or Magento's application lock.
+     */
+    private static boolean keepsOtherRebuildsOut(IndexerSettings settings, ReindexCommand command, ShopJobs current) {
+        Set<String> unlocked = new TreeSet<>(command.ids());
+        if (unlocked.isEmpty()) {
+            current.all().stream().filter(ShopJobs::rebuildsItsIndexer).forEach(job -> unlocked.add(job.id()));
+        }
+        unlocked.removeAll(current.related(settings.id()));
+        return unlocked.isEmpty()
+                || ShopJobs.rebuildsItsIndexer(settings)
+                || current.configuration()
+                        .magento()
+                        .filter(shop -> shop.applicationLock() == ApplicationLock.ON)
+                        .isPresent();
     }
 
     /** The PHP command with which this job can run the scripts of {@code indexCron}; empty if it cannot. */

@@ -49,7 +49,12 @@ public enum PhpScript {
 
     /** The words before the script in the command of {@code index_cron}. */
     public static List<String> interpreterOf(IndexerSettings indexCron) {
-        return indexCron.command().subList(0, indexCron.command().indexOf(UPDATE_VIEWS.file));
+        return UPDATE_VIEWS.interpreterIn(indexCron.command());
+    }
+
+    /** The words before this script's name in a configured command. */
+    List<String> interpreterIn(List<String> command) {
+        return List.copyOf(command.subList(0, command.indexOf(file)));
     }
 
     /** Replaces the script's name in a configured command with the arguments that make PHP run it. */
