@@ -52,7 +52,7 @@ final class ReindexIT extends ReindexFixture {
         Files.writeString(
                 magento, "#!/bin/sh\nprintf '%-40s Title\\n' " + String.join(" ", RULE, PRICE, SEARCH, GRID, "feed"));
         assertThat(magento.toFile().setExecutable(true)).isTrue();
-        reconfigure("indexCron: true", "indexCron: true, discover: true");
+        reconfigure("discover: false", "discover: true");
     }
 
     @Test
