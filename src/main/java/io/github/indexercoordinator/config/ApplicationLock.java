@@ -43,7 +43,7 @@ public enum ApplicationLock {
             case UNSET ->
                 Optional.of(new Fault(
                         "Magento's application lock is not set",
-                        "add this line to app/etc/env.php on every server:"
+                        "add this line to app/etc/env.php on every server, or merge it into its indexer section:"
                                 + " 'indexer' => ['use_application_lock' => true],",
                         stopsIndexing));
             case UNRELIABLE_PROVIDER ->

@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class SalableAgainIT extends PhpScriptFixture {
     private static final String INVENTORY = "inventory";
-    private static final String TREE = "catalog_category_product";
     private static final String PRODUCT_RULES = "catalogrule_product";
     private static final String STOCK_CONDITION = "quantity_and_stock_status";
     private static final List<String> LISTED = List.of("document", "price");
