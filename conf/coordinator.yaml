@@ -138,12 +138,12 @@ output:
 magento:
   # Magento's root directory. Its app/etc/env.php supplies the MySQL settings that are not set here, including TLS.
   root: ""
-  # The next two keys are true if env.php supplies the database, unless a job of your own runs the "index" cron group.
-  # Adds Magento's indexers and their groups as jobs. Keys under "jobs" override them.
-  #discover: true
-  # A job named index_cron replaces Magento's "index" cron group. Remove that group from every crontab.
+  # If omitted, the next two are true if env.php supplies the database and no job of yours runs the "index" cron group.
+  # true: add Magento's indexers and their groups as jobs. Keys under "jobs" override them.
+  #discover: false
+  # true: a job named index_cron replaces Magento's "index" cron group. Remove that group from every crontab.
   # Unless you write true, the nodes index only if env.php has 'indexer' => ['use_application_lock' => true].
-  #indexCron: true
+  #indexCron: false
   # Changelog poll interval, such as 1s. 0s: changes are applied once a minute only.
   watch: 0s
   # Least time between the starts of two consecutive watch runs, such as 15s. At most 1m.

@@ -45,11 +45,12 @@ class ShippedConfigurationTest {
 
     /**
      * An active {@code shell: sh} would suppress warnings, an active {@code waitAfterStart: true} would change the
-     * hash, an active {@code onInterrupt: fail} would apply to the indexers, and older releases reject these job and lock keys.
+     * hash, an active {@code onInterrupt: fail} would apply to the indexers, an active {@code discover} or
+     * {@code indexCron} would override the default that {@code root} gives it, and older releases reject these job and lock keys.
      */
     private static boolean isCommentedOut(Key<?> key) {
         return key.path()
-                .matches("redis\\.(uris|waitAfterStart)|mysql\\..*|lock\\.earlyTakeover"
+                .matches("redis\\.(uris|waitAfterStart)|mysql\\..*|lock\\.earlyTakeover|magento\\.(discover|indexCron)"
                         + "|defaults\\.(onInterrupt|shell|envFile|maskFile|warnOnOutput|failures|enabled|description)");
     }
 
