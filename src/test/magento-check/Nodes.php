@@ -70,9 +70,17 @@ final class Nodes
         $this->running = [];
     }
 
+    /** Without watch, a scheduled run of index_cron makes the nodes skip its trigger, which is then repeated. */
     public function trigger(string $job, string ...$options): void
     {
-        $this->command('trigger', $job, ...$options);
+        Process::await("a run of $job", function () use ($job, $options): bool {
+            try {
+                $this->command('trigger', $job, ...$options);
+                return true;
+            } catch (RuntimeException $failure) {
+                return str_contains($failure->getMessage(), "$job: skipped: held") ? false : throw $failure;
+            }
+        });
     }
 
     /** The checks kill nodes on purpose, and the warning about a past crash stays for an hour. */
