@@ -119,6 +119,17 @@ final class TriggeredRebuildIT extends ReindexFixture {
         node.request("nightly", "night");
 
         assertThat(outcome(node, "nightly")).isEqualTo("succeeded");
+        assertThat(rebuilds()).contains(RULE, PRICE, SEARCH, GRID);
+    }
+
+    @Test
+    void jobInAllGroupsRebuildsEachIndexOnce() throws Exception {
+        reconfigure("[sh, nightly]", "[bin/magento, \"indexer:reindex\"], group: all");
+        Node node = startNode();
+
+        node.request("nightly", "night");
+
+        assertThat(outcome(node, "nightly")).isEqualTo("succeeded");
         assertThat(rebuilds()).contains(RULE, PRICE, SEARCH, GRID).doesNotHaveDuplicates();
     }
 
