@@ -40,6 +40,9 @@ public record IndexerSettings(
         List<Schedule> schedules,
         int whenBehind,
         JobPolicy policy) {
+    /** A regular expression for the name of a job, and so for the id of a Magento indexer that can have one. */
+    public static final String ID_PATTERN = "[A-Za-z0-9_.-]{1,64}";
+
     /** The placeholder in a command for the bundled PHP script that updates Magento's views. */
     public static final String UPDATE_VIEWS = "update-views.php";
 

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.install;
 
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.Warning;
 import java.io.IOException;
@@ -74,7 +75,7 @@ public final class DeclaredIndexers {
 
     private void declare(Element indexer) {
         String id = indexer.getAttribute("id");
-        if (!IndexerSearch.isId(id)) {
+        if (!id.matches(IndexerSettings.ID_PATTERN)) {
             warnings.add(Warning.of("magento.root: the indexer \"" + Redactor.excerpt(id) + "\" is ignored;"
                     + " an id needs 1 to 64 letters, digits, dots, hyphens or underscores"));
             return;

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.install;
 
+import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Warning;
 import io.github.indexercoordinator.config.host.FileContent;
 import io.github.indexercoordinator.config.host.NewFile;
@@ -42,13 +43,7 @@ public record IndexerSearch(
         Set<String> mentioned,
         List<Warning> warnings) {
     private static final Duration CACHE_LIFETIME = Duration.ofHours(1);
-    private static final String ID = "[A-Za-z0-9_.-]{1,64}";
-    private static final Pattern LINE = Pattern.compile("(" + ID + ") +(\\S.*)");
-
-    /** Whether an indexer with this id can have a job. */
-    static boolean isId(String id) {
-        return id.matches(ID);
-    }
+    private static final Pattern LINE = Pattern.compile("(" + IndexerSettings.ID_PATTERN + ") +(\\S.*)");
 
     /**
      * Maps the id of each indexer to its group, if it has one. Blocks.

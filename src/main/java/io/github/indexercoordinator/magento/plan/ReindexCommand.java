@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.magento.plan;
 
+import io.github.indexercoordinator.config.IndexerSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,7 +22,7 @@ public record ReindexCommand(List<String> before, String name, List<String> opti
     private static final String CRON = "cron:run";
     private static final Pattern INDEX_GROUP = Pattern.compile("--group[= ]index( |$)");
     private static final Pattern PHP = Pattern.compile("php[^/]*$");
-    private static final Pattern ID = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
+    private static final Pattern ID = Pattern.compile(IndexerSettings.ID_PATTERN);
 
     /** Parses a command; empty unless it contains {@code indexer:reindex} or {@code cron:run}. */
     public static Optional<ReindexCommand> in(List<String> words) {
