@@ -4,13 +4,8 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.CoordinatorProcess;
-import io.github.indexercoordinator.testing.PhpRun;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,29 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests nodes and CLI commands while a manual reindex holds Magento's application lock. */
 @Tag("slow")
-final class ApplicationLockIT extends ReindexFixture {
-    private final List<PhpRun> manual = new ArrayList<>();
-
-    @BeforeEach
-    void useApplicationLock() throws Exception {
-        shop.set("application-lock", "on");
-    }
-
-    @AfterEach
-    void killManualRebuilds() {
-        manual.forEach(PhpRun::kill);
-    }
-
-    private void startManualRebuild(String index) throws Exception {
-        shop.set("fault-manual-" + index, "pause");
-        manual.add(shop.reindexManually(index));
-    }
-
-    private void holdManualRebuild(String index) throws Exception {
-        startManualRebuild(index);
-        shop.awaitTrace("pause manual-" + index);
-    }
-
+final class ApplicationLockIT extends ApplicationLockFixture {
     @ParameterizedTest
     @CsvSource({"db, ''", "db, shop's", "file, ''"})
     void manualRebuildIsReportedWithoutAdviceToResetTheIndexer(String provider, String prefix) throws Exception {

@@ -4,39 +4,17 @@ import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.testing.CoordinatorProcess;
-import io.github.indexercoordinator.testing.PhpRun;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A trigger of an indexer's job, with a node and the fake PHP application. */
 @Tag("slow")
-final class TriggeredRebuildIT extends ReindexFixture {
-    private final List<PhpRun> commands = new ArrayList<>();
-
-    @BeforeEach
-    void useApplicationLock() throws Exception {
-        shop.set("application-lock", "on");
-    }
-
-    @AfterEach
-    void killCommands() {
-        commands.forEach(PhpRun::kill);
-    }
-
-    private void pauseManualReindexOfPrices() throws Exception {
-        shop.set("fault-manual-" + PRICE, "pause");
-        commands.add(shop.reindexManually(PRICE));
-        shop.awaitTrace("pause manual-" + PRICE);
-    }
-
+final class TriggeredRebuildIT extends ApplicationLockFixture {
     private static String outcome(Node node, String job) throws Exception {
         return node.events().first("released", job).getString("outcome");
     }
@@ -44,7 +22,7 @@ final class TriggeredRebuildIT extends ReindexFixture {
     @Test
     void triggerWaitsForAManualReindexThroughARestartAndReportsItsOwnRebuild() throws Exception {
         Node first = startNode();
-        pauseManualReindexOfPrices();
+        holdManualRebuild(PRICE);
 
         try (CoordinatorProcess trigger = start("trigger --wait " + PRICE)) {
             first.events().first("lock-won", PRICE);
@@ -100,7 +78,7 @@ final class TriggeredRebuildIT extends ReindexFixture {
         nodes.remove(first);
         first.stop();
         shop.set("fault-rebuild-" + PRICE, "");
-        pauseManualReindexOfPrices();
+        holdManualRebuild(PRICE);
 
         JsonObject repeat = startNode().events().first("released", PRICE);
 
