@@ -47,7 +47,7 @@ record LateSlot(Instant at) {
      * {@linkplain PartialRuns partial run} does not count.
      */
     boolean isSupersededIn(Ledger ledger) {
-        boolean isWhole = PartialRuns.isWhole(ledger, ledger.last().info().request());
+        boolean isWhole = PartialRuns.isLastRunWhole(ledger);
         return isCancelledIn(ledger) || (isWhole && RunStats.of(ledger).startedAtMillis() >= at.toEpochMilli());
     }
 

@@ -29,9 +29,17 @@ public final class PartialRuns {
         return origin != TriggerOrigin.CHANGELOG && !rebuildsOnlyInvalid(ledger, origin);
     }
 
+    /** A retry is no longer outstanding once it has completed, but its plan still says which work it did. */
+    static boolean isLastRunWhole(Ledger ledger) {
+        RunInfo last = ledger.last().info();
+        return last.origin() == TriggerOrigin.RETRY
+                ? Retry.newest(ledger).filter(Retry::onlyInvalid).isEmpty()
+                : isWhole(ledger, last.request());
+    }
+
     /** Whether the job's last run does all of the work that this trigger requests. */
     static boolean lastRunSuffices(Ledger ledger, Ledger.Request request) {
-        return isWhole(ledger, ledger.last().info().request()) || !isWhole(ledger, request);
+        return isLastRunWhole(ledger) || !isWhole(ledger, request);
     }
 
     /** Returns {@code whole} if it is present and {@code request} is partial; otherwise returns {@code request}. */

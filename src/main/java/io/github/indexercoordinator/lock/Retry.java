@@ -80,6 +80,11 @@ public record Retry(
         return outstanding(ledger).filter(retry -> FollowUp.retryOf(retry.fence).acceptedIn(ledger));
     }
 
+    /** The retry that was planned last, even if it has completed. */
+    static Optional<Retry> newest(Ledger ledger) {
+        return ledger.get(FIELD).map(LedgerField.Tagged::value);
+    }
+
     public Ledger storeIn(Ledger ledger) {
         return ledger.with(FIELD, fence, this);
     }
@@ -90,8 +95,7 @@ public record Retry(
 
     private static Optional<Retry> ofCurrentFailures(Ledger ledger) {
         RunInfo.Failures failures = ledger.last().info().failures();
-        return ledger.get(FIELD)
-                .map(LedgerField.Tagged::value)
+        return newest(ledger)
                 .filter(retry -> failures.times() > 0 && retry.failingSinceMillis == failures.sinceMillis());
     }
 

@@ -127,6 +127,21 @@ final class DecisionTest {
         assertThat(answer.kind()).isEqualTo(Kind.GRANTED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, GRANTED", "false, SETTLED"})
+    void completedRetrySettlesAFullTriggerOnlyIfItWasAFullRun(boolean onlyInvalid, Kind expected) {
+        long fence = NOW - 9 * SECOND;
+        Ledger.Request request = new Ledger.Request("part", "retry", 2);
+        Ledger retried = new Retry(fence - SECOND, "web2", "part", 1, 1, fence, 0, 1, onlyInvalid)
+                .storeIn(completed(begun(10)))
+                .started(new LastRun(
+                        fence, "other", 1, RunInfo.started("web2", request, RunInfo.Reason.TRIGGER, fence)));
+
+        Answer answer = decide(completed(retried), false, false, SKIP, receivedAgo(Duration.ofSeconds(10)));
+
+        assertThat(answer.kind()).isEqualTo(expected);
+    }
+
     @Test
     void partialRunCoversAnotherPartialTrigger() {
         TriggerRequest partial = new TriggerRequest(Optional.of("next"), "reindex-required", RECEIVED_AT);
