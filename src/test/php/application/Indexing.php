@@ -136,7 +136,10 @@ final class Indexing
     public function rebuildIfInvalid(string $id): void
     {
         $this->storage->fault("before-rebuild-$id");
-        if ($this->indexer($id)->isInvalid()) {
+        $shared = array_filter(self::indexers(), fn ($other) => isset($other['shared_index']));
+        $twins = isset($shared[$id]) ? array_keys($shared) : [];
+        $statuses = array_map(fn ($twin) => $this->indexer($twin)->getStatus(), $twins);
+        if ($this->indexer($id)->isInvalid() && !in_array('suspended', $statuses, true)) {
             $this->rebuild($id, 'rebuild');
         }
     }

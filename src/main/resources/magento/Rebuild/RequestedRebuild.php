@@ -41,7 +41,7 @@ final class RequestedRebuild
     {
         $all = $this->withDependents($named === [self::ALL] ? array_keys($shop->indexers()) : $named);
         $this->named = array_values(array_diff($named, [self::ALL]));
-        $isSuspended = fn (string $id): bool => $shop->indexer($id)->getStatus() === 'suspended';
+        $isSuspended = fn (string $id): bool => $this->suspendedIndexerOf($id) !== null;
         $this->suspended = array_values(array_filter(array_diff($all, $this->named), $isSuspended));
         $this->requested = array_values(array_diff($all, $this->suspended));
         $this->rebuilt = $state['rebuilt'];
@@ -92,14 +92,22 @@ final class RequestedRebuild
             $refusals[] = "$id: error: Magento has no such indexer, or it is not enabled";
         }
         foreach ($this->due() as $id) {
-            if ($this->shop->indexer($id)->getStatus() === 'suspended') {
-                $refusals[] = "$id: error: suspended in Magento; run bin/magento indexer:set-status invalid $id";
+            $held = $this->suspendedIndexerOf($id);
+            if ($held !== null) {
+                $refusals[] = "$held: error: suspended in Magento; run bin/magento indexer:set-status invalid $held";
             } elseif ($turn->hasDoubtfulMark($id)) {
                 // Magento's own words, which the node recognizes (OutputSigns.java).
                 $refusals[] = "$id: error: the index is locked by another reindex process";
             }
         }
-        return $refusals;
+        return array_values(array_unique($refusals));
+    }
+
+    /** Magento skips a shared index if any of its indexers is suspended. */
+    private function suspendedIndexerOf(string $id): ?string
+    {
+        $isSuspended = fn (string $indexer): bool => $this->shop->indexer($indexer)->getStatus() === 'suspended';
+        return array_values(array_filter($this->shop->sharingIndex($id), $isSuspended))[0] ?? null;
     }
 
     /** After a long wait, the run frees its locks. The nodes then report the wait, and rebuild once it is over. */

@@ -135,6 +135,21 @@ final class RequestedRebuildIT extends ManualReindexFixture {
     }
 
     @Test
+    void suspendingOneIndexerSuspendsTheIndexThatItShares() throws Exception {
+        shop.set("shared-rules", "on");
+        shop.setStatus(SHARED_RULE_INDEXER, "suspended");
+
+        assertThat(finish(1, request(RULE))).contains(SHARED_RULE_INDEXER + ": error: suspended");
+        assertThat(shop.rebuilds()).isEmpty();
+
+        finish(0, request("*"));
+        assertThat(shop.rebuilds()).contains(ours(PRICE)).doesNotContain(ours(RULE), ours(SHARED_RULE_INDEXER));
+
+        shop.setStatus(SHARED_RULE_INDEXER, "valid");
+        assertThat(laterRebuilds()).containsExactly(ours(RULE));
+    }
+
+    @Test
     void invalidationThatIsNotStoredIsNoSuccess() throws Exception {
         sql("CREATE TRIGGER m2_stay_valid BEFORE UPDATE ON m2_indexer_state FOR EACH ROW SET NEW.status = 'valid'");
 
