@@ -18,7 +18,8 @@ public final class IndexSources {
 
     private static final String REINDEX = "indexer:reindex";
     private static final Pattern LAUNCHER = Pattern.compile("(.*/)?indexer-coordinator([^/]*\\.jar)?");
-    private static final Pattern FURTHER_STEP = Pattern.compile("&&|;|\\n.");
+    private static final Pattern STEP_SEPARATOR = Pattern.compile("&&|;|\\n");
+    private static final Pattern NO_WORK = Pattern.compile("\\s*((\\S*sh( -\\S+)* )?cd\\s.*)?");
     private static final Pattern INDEX_CRON_GROUP = Pattern.compile("cron:run .*--group[= ]index( |$)");
 
     private final Collection<IndexerSettings> jobs;
@@ -88,10 +89,17 @@ public final class IndexSources {
         Set<String> found = jobs();
         jobs.stream()
                 .filter(job -> !rebuilds.containsKey(job.id()))
-                .filter(job ->
-                        FURTHER_STEP.matcher(String.join(" ", job.command())).find())
+                .filter(job -> countSteps(job) > 1)
                 .forEach(job -> found.remove(job.id()));
         return found;
+    }
+
+    /** A change of directory does not count. */
+    private static long countSteps(IndexerSettings job) {
+        return STEP_SEPARATOR
+                .splitAsStream(String.join(" ", job.command()))
+                .filter(NO_WORK.asMatchPredicate().negate())
+                .count();
     }
 
     /** Whether the job runs Magento's {@code index} cron group, which rebuilds whichever indexes are invalid. */

@@ -140,6 +140,19 @@ final class ShopDefaultsTest {
                 .containsExactly("feed");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cd /srv/shop && bin/magento indexer:reindex",
+                "cd \"/srv/my shop\"; php bin/magento indexer:reindex;"
+            })
+    void withoutTheLockAChangeOfDirectoryIsNoOtherWork(String line) throws Exception {
+        envPhp("", "[]");
+
+        assertThat(enabledJobs(load(ROOT + "jobs: { nightly: { shell: sh, command: '" + line + "' } }")))
+                .isEmpty();
+    }
+
     @Test
     void withoutTheLockAJobThatAlsoDoesOtherWorkStaysEnabled() throws Exception {
         envPhp("", "[]");
