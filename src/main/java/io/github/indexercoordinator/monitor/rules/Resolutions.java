@@ -211,9 +211,10 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
         }
         // A failure disappears either through a later success, or because the stores have lost it.
         if (ended.is(ProblemKind.FAILING)) {
-            boolean wasCancelled = job.lastRun().outcome().equals(RunOutcome.REVOKED);
+            RunStats runs = job.runs();
+            boolean hasCompleted = runs.endedAtMillis() == runs.completedAtMillis();
             return recoveredOrExpired(
-                    wasCancelled ? hasSucceededSince(ended, job) : job.runs().endedAtMillis() > sinceMillis(ended));
+                    hasCompleted ? runs.endedAtMillis() > sinceMillis(ended) : hasSucceededSince(ended, job));
         }
         return recoveredOrRemoved(hasSucceededSince(ended, job));
     }

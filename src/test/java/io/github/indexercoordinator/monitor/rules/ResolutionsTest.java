@@ -132,6 +132,18 @@ final class ResolutionsTest {
         assertThat(fleet.report().resolutions().apply(lost)).isEqualTo(Resolution.EXPIRED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"succeeded, RECOVERED", "revoked, EXPIRED"})
+    void startOfTheNextRunDoesNotChangeHowAFailureIsResolved(String outcome, Resolution expected) throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("");
+        fleet.ran("web1", "cli", outcome, Duration.ofSeconds(30));
+        fleet.running(Duration.ofSeconds(5), Duration.ofSeconds(55));
+        Problem failing = Problem.critical(ProblemKind.FAILING, "price", "price failed", "")
+                .withSince(SnapshotBuilder.NOW.minusSeconds(60));
+
+        assertThat(fleet.report().resolutions().apply(failing)).isEqualTo(expected);
+    }
+
     @Test
     void unreadableLedgerRecoversOnlyIfEveryStoresCopyIsReadable() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("");
