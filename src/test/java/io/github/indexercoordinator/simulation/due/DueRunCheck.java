@@ -7,6 +7,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.OnInterrupt;
 import io.github.indexercoordinator.config.WhenBusy;
+import io.github.indexercoordinator.lock.Decision;
 import io.github.indexercoordinator.simulation.Exemption;
 import io.github.indexercoordinator.simulation.World;
 import io.github.indexercoordinator.trigger.Trigger;
@@ -165,12 +166,14 @@ final class DueRunCheck {
     }
 
     /** Records the response to a call. A slot becomes due with the first call that waits or is skipped silently. */
-    void called(String job, String slotId, boolean paused) {
+    void called(String job, String slotId, Decision.Kind answer) {
+        boolean paused = answer == Decision.Kind.PAUSED;
         boolean known = all.stream().anyMatch(due -> due.job.equals(job) && due.id.equals(slotId));
         if (!known) {
             Due due = add(job, Cause.CALL, requireNonNull(firstCalls.get(job + " " + slotId)), slotId);
             due.accepted = !paused;
             due.droppedByPause = paused;
+            due.isQueued = answer == Decision.Kind.WAITS;
             due.storedAt = world.now();
         }
     }
@@ -260,12 +263,18 @@ final class DueRunCheck {
         if (work.isRunning() || repeated) {
             return false;
         }
-        long expiry = work.endedAt + jobs.apply(due.job).ttl().toMillis() * MS;
-        return work.slotId.equals(due.id) || (work.releasedAt == Work.NEVER ? expiry : work.releasedAt) >= due.at;
+        return work.slotId.equals(due.id) || (work.releasedAt == Work.NEVER ? expiry(work) : work.releasedAt) >= due.at;
+    }
+
+    /** When an unreleased lock has expired in every store, and its command has ended. */
+    private long expiry(Work work) {
+        return facts.stores.all.stream()
+                .mapToLong(store -> store.expiryOf(work.token))
+                .reduce(work.endedAt, Math::max);
     }
 
     /** {@code whenBusy: skip} applies until the result is stored, which a store outage can delay. */
-    private static long lockHeldUntil(Work work, IndexerSettings job) {
+    private long lockHeldUntil(Work work, IndexerSettings job) {
         // The lock of a dead node, or in a store that missed the release, stays until it is revoked or expires.
         if (work.stoppedByOperator()) {
             return Math.max(work.releasedAt == Work.NEVER ? work.endedAt : work.releasedAt, work.stoppedByOperatorAt);
@@ -273,8 +282,7 @@ final class DueRunCheck {
         if (work.releasedAt != Work.NEVER) {
             return work.releasedAt;
         }
-        return work.endedAt
-                + (job.policy().onInterrupt() == OnInterrupt.FAIL ? job.ttl().toMillis() * MS : 0);
+        return job.policy().onInterrupt() == OnInterrupt.FAIL ? expiry(work) : work.endedAt;
     }
 
     /** Classifies a due run that never happened and that no problem names. */
@@ -329,6 +337,7 @@ final class DueRunCheck {
     private Optional<Store.DataLoss> revivedRun(Due call) {
         long ttl = jobs.apply(call.job).ttl().toMillis() * MS;
         return facts.works.stream()
+                .filter(work -> call.accepted && !call.isQueued)
                 .filter(work -> call.cause == Cause.CALL && work.countsFor(call.job) && work.releasedAt < call.at)
                 .flatMap(work ->
                         facts.lossOf(work.releasedAt).filter(loss -> loss.keptUntil() > work.startedAt).stream())

@@ -11,10 +11,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /** Checks that the newest acknowledged {@code pause} or {@code resume} (an <i>order</i>) decides whether a job runs. */
 final class PauseCheck {
@@ -29,8 +29,8 @@ final class PauseCheck {
     /** For each job, the newest order before its last run, and all orders since that run. */
     private final Map<String, List<Order>> orders = new HashMap<>();
 
-    /** For each job, the times of all its orders. */
-    private final Map<String, NavigableSet<Long>> orderTimes = new HashMap<>();
+    /** For each job, all its orders by their time. */
+    private final Map<String, NavigableMap<Long, Order>> allOrders = new HashMap<>();
 
     /** The jobs whose newest order was reported as unconfirmed, and so may or may not take effect. */
     private final Set<String> unconfirmed = new HashSet<>();
@@ -52,7 +52,7 @@ final class PauseCheck {
     void paused(String job, Duration length, Set<String> missedBy) {
         Order order = new Order(world.now(), world.now() + length.toMillis() * MS, missedBy);
         orders.computeIfAbsent(job, first -> new ArrayList<>()).add(order);
-        orderTimes.computeIfAbsent(job, first -> new TreeSet<>()).add(order.at());
+        allOrders.computeIfAbsent(job, first -> new TreeMap<>()).put(order.at(), order);
         unconfirmed.remove(job);
     }
 
@@ -92,11 +92,15 @@ final class PauseCheck {
                 .findFirst();
     }
 
-    /** The loss of the order that was in force at this time. */
-    Optional<Store.DataLoss> lossOfOrderAt(String job, long time) {
-        return Optional.ofNullable(orderTimes.get(job))
-                .map(times -> times.floor(time))
-                .flatMap(facts::lossOf);
+    /** The loss of the order that was in force at this time, unless the node had read it. */
+    Optional<Store.DataLoss> lossOfOrderAt(String job, long time, Host node) {
+        return Optional.ofNullable(allOrders.get(job))
+                .map(given -> given.floorEntry(time))
+                .flatMap(order -> lossBeforeRead(job, order.getValue(), node));
+    }
+
+    private Optional<Store.DataLoss> lossBeforeRead(String job, Order order, Host node) {
+        return facts.lossOf(order.at()).filter(loss -> !node.readBetween(job, order.at(), loss.at(), order.missedBy()));
     }
 
     /** Why the node may not see the newest order, if one of two stores has missed it. */
@@ -140,8 +144,7 @@ final class PauseCheck {
     }
 
     private void violated(String what, String job, Order order, Host node) {
-        Optional<Store.DataLoss> unread = facts.lossOf(order.at())
-                .filter(loss -> !node.readBetween(job, order.at(), loss.at(), order.missedBy()));
+        Optional<Store.DataLoss> unread = lossBeforeRead(job, order, node);
         if (!facts.exempts(Exemption.CHANGE_IN_MINORITY, job, unconfirmedOrder(job))
                 && !facts.exempts(Exemption.STATE_FORGOTTEN_BY_ALL, "order for " + job, unread)
                 && !facts.exempts(Exemption.CHANGE_IN_UNREACHABLE_STORE, job, hiddenOrder(job, node))

@@ -94,7 +94,7 @@ final class SlotCaller implements Exec.Workload {
         if (result instanceof Exec.Result.SlotRefused refused) {
             history.facts.count("slot call: " + refused.kind());
             if (!waiting && refused.kind() != Decision.Kind.SETTLED) {
-                history.dueRuns.called(job, call.slotId(), refused.kind() == Decision.Kind.PAUSED);
+                history.dueRuns.called(job, call.slotId(), refused.kind());
             }
             waiting = refused.kind() == Decision.Kind.WAITS;
         } else if (result instanceof Exec.Result.Unanswered unanswered) {

@@ -45,6 +45,9 @@ final class Store {
     /** The owner tokens whose last lock write said that their run relies on Redis. */
     private final Set<String> relyingOnRedis = new HashSet<>();
 
+    /** For each owner token, when the locks of its last grant or renewal expire. */
+    private final Map<String, Long> expiries = new HashMap<>();
+
     private final Set<String> announced = new HashSet<>();
     private final List<DataLoss> losses = new ArrayList<>();
     private final Map<String, Long> schedulesStoredAt = new HashMap<>();
@@ -212,6 +215,11 @@ final class Store {
                 : 0;
     }
 
+    /** When this owner's locks expire unless they are released; 0 if it has never held one here. */
+    long expiryOf(String owner) {
+        return expiries.getOrDefault(owner, 0L);
+    }
+
     void saveSnapshot() {
         snapshot = contents.copy();
         snapshotAt = world.now();
@@ -274,6 +282,9 @@ final class Store {
         if (view.applied()) {
             if (!write.newLedger().equals(write.expectedLedger())) {
                 world.trace("      ledger of %s in %s: %s", write.names().get(0), name, write.newLedger());
+            }
+            if (write.acquires()) {
+                expiries.put(write.ownerToken(), world.now() + write.ttl().toMillis() * MS);
             }
             if (write.reliesOnRedis()) {
                 relyingOnRedis.add(write.ownerToken());

@@ -98,7 +98,7 @@ final class WaitingSlotCheck {
                 .forEach(work -> facts.fault("slot that had waited ran after another run had served it", slot));
         if (slot.paused
                 && world.now() > slot.at + LATE
-                && !facts.exempts(Exemption.STATE_FORGOTTEN_BY_ALL, slot, pauses.lossOfOrderAt(job, slot.at))
+                && !facts.exempts(Exemption.STATE_FORGOTTEN_BY_ALL, slot, pauses.lossOfOrderAt(job, slot.at, node))
                 && !facts.exempts(Exemption.CHANGE_IN_MINORITY, slot, pauses.unconfirmedOrder(job))
                 && !facts.exempts(Exemption.CHANGE_IN_UNREACHABLE_STORE, slot, pauses.hiddenOrder(job, node))) {
             facts.fault("slot that fell into a pause ran later", slot);
