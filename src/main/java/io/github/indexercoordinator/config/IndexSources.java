@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.config;
 
 import io.github.indexercoordinator.config.Configuration.MagentoSettings;
+import io.github.indexercoordinator.config.command.ShellLine;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ public final class IndexSources {
     private static final String REINDEX = "indexer:reindex";
     private static final Pattern LAUNCHER = Pattern.compile("(.*/)?indexer-coordinator([^/]*\\.jar)?");
     private static final Pattern STEP_SEPARATOR = Pattern.compile("&&|;|\\n");
-    private static final Pattern NO_WORK = Pattern.compile("\\s*((\\S*sh( -\\S+)* )?cd\\s.*)?");
+    private static final Pattern NO_WORK = Pattern.compile("[\\s()\\\\]*((cd\\s|#).*)?");
     private static final Pattern INDEX_CRON_GROUP = Pattern.compile("cron:run .*--group[= ]index( |$)");
 
     private final Collection<IndexerSettings> jobs;
@@ -94,10 +95,11 @@ public final class IndexSources {
         return found;
     }
 
-    /** A change of directory does not count. */
+    /** Comments and {@code cd} do not count. Quoted steps do, because a wrapper such as {@code flock -c} runs them. */
     private static long countSteps(IndexerSettings job) {
+        String line = ShellLine.in(job.command()).orElseGet(() -> String.join(" ", job.command()));
         return STEP_SEPARATOR
-                .splitAsStream(String.join(" ", job.command()))
+                .splitAsStream(line)
                 .filter(NO_WORK.asMatchPredicate().negate())
                 .count();
     }
@@ -136,7 +138,7 @@ public final class IndexSources {
 
     /** Splits the job's command into words, even if it is a shell line. */
     private static List<String> wordsOf(IndexerSettings job) {
-        return List.of(String.join(" ", job.command()).split("[\\s;&|'\"]+", -1));
+        return List.of(String.join(" ", job.command()).split("[\\s;&|()'\"]+", -1));
     }
 
     /**

@@ -144,12 +144,17 @@ final class ShopDefaultsTest {
     @ValueSource(
             strings = {
                 "cd /srv/shop && bin/magento indexer:reindex",
+                "(cd /srv/shop && bin/magento indexer:reindex)",
+                "cd /srv/shop && \\\n\n  bin/magento indexer:reindex",
+                "# nightly\n\n  bin/magento indexer:reindex",
                 "cd \"/srv/my shop\"; php bin/magento indexer:reindex;"
             })
     void withoutTheLockAChangeOfDirectoryIsNoOtherWork(String line) throws Exception {
         envPhp("", "[]");
 
         assertThat(enabledJobs(load(ROOT + "jobs: { nightly: { shell: sh, command: '" + line + "' } }")))
+                .isEmpty();
+        assertThat(enabledJobs(load(ROOT + "jobs: { nightly: { shell: bash, command: '" + line + "' } }")))
                 .isEmpty();
     }
 
