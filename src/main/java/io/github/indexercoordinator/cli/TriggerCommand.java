@@ -11,8 +11,8 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.Purpose;
 import io.github.indexercoordinator.trigger.TriggerSlot;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +62,12 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
             description =
                     "When the launcher that passes on this waiting call was called, in seconds of the boot clock.")
     private @Nullable Double calledUptime;
+
+    @Option(
+            names = "--called-time",
+            hidden = true,
+            description = "When the launcher was called, in seconds since 1970. Selects the slot.")
+    private @Nullable Long calledTime;
 
     @Option(names = "--node", paramLabel = "URL", description = NodeTarget.OPTION_HELP)
     private @Nullable String node;
@@ -150,7 +156,7 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
 
     private String triggerId() {
         if (slot != null) {
-            return new TriggerSlot(slot).id(Clock.systemUTC().instant());
+            return new TriggerSlot(slot).id(calledTime == null ? Instant.now() : Instant.ofEpochSecond(calledTime));
         }
         return id != null ? id : TriggerRequest.randomId();
     }

@@ -39,6 +39,7 @@ public final class RelayedGuard implements GuardedProcess {
     private @Nullable GuardTerm term;
     private List<String> killedPrograms = List.of();
     private boolean stopped;
+    private boolean refused;
     /** The newest kill deadline that the client has echoed. */
     private Duration echoedDeadline = Duration.ZERO;
 
@@ -112,6 +113,8 @@ public final class RelayedGuard implements GuardedProcess {
             echoedDeadline = Duration.ofMillis(10 * Long.parseLong(until.group(1)));
         } else if (signal.matches()) {
             signals.accept(signal.group(1));
+        } else if (line.equals("refused")) {
+            refused = true;
         } else if (line.equals("lingering")) {
             aboutToKillChildren.tryComplete();
         } else if (line.startsWith("killed ")) {
@@ -119,6 +122,11 @@ public final class RelayedGuard implements GuardedProcess {
         } else if (EMPTY.matcher(line).matches()) {
             ended.tryComplete(Ending.read(line.split(" ", -1)).withKilledPrograms(killedPrograms));
         }
+    }
+
+    /** Whether the client or its guard has not started the command, because the first deadlines came too late. */
+    public boolean hasRefused() {
+        return refused;
     }
 
     /**

@@ -136,6 +136,11 @@ public final class Exec {
             return true;
         }
 
+        /** Whether the work has ended without starting, because its grant arrived too late. */
+        default boolean neverStarted() {
+            return false;
+        }
+
         /** Reports that {@code store} is unavailable, so that the locks are held only in {@code others}. */
         default void storeMissing(String store, List<String> others) {}
 
@@ -205,7 +210,7 @@ public final class Exec {
          */
         record AwaitsOtherServers() implements Result {}
 
-        /** The wait was cancelled. */
+        /** The wait was cancelled, or the grant was not used. */
         record GivenUp() implements Result {}
     }
 
@@ -379,6 +384,9 @@ public final class Exec {
         }
 
         private Future<Result> exited(Ending ending) {
+            if (workload.neverStarted()) {
+                return releaseUnused();
+            }
             workload.exited(ending);
             boolean stopped = wasStopped(ending);
             int exitCode = exitCode(ending);
@@ -486,15 +494,24 @@ public final class Exec {
             return ledger -> CapturedFailure.record(change.apply(ledger), ended, text);
         }
 
+        private UnaryOperator<Ledger> recordEnd(LastRun ended) {
+            if (!slotRun) {
+                return ledger -> ledger.ended(ended, /* completed= */ false);
+            }
+            if (ended.info().neverStarted()) {
+                return ledger -> SlotRun.withdraw(ledger, ended);
+            }
+            return Settlement.ofSlotRun(
+                            ended, ended.info().outcome(), order.target().dependents())
+                    .change();
+        }
+
         private Future<Boolean> release(LastRun ended) {
             return work.finish().compose(safe -> {
                 RunOutcome outcome = ended.info().outcome();
                 CoordinatorEvent event = releasedEvent(ended);
                 boolean ranSlot = slotRun && !ended.info().neverStarted();
-                UnaryOperator<Ledger> change = ranSlot
-                        ? Settlement.ofSlotRun(ended, outcome, order.target().dependents())
-                                .change()
-                        : ledger -> ledger.ended(ended, /* completed= */ false);
+                UnaryOperator<Ledger> change = recordEnd(ended);
                 storeResult = () -> work.release(
                                 ended, worked, withCapturedFailure(change, ended), events.announcement(ended, event))
                         .andThen(published -> {

@@ -174,7 +174,11 @@ final class ExecAcquisition {
     }
 
     private Future<Void> onUnanswered(Optional<String> reason) {
-        Duration left = timeUntil(shorter(deadline, lastResponse.plus(order.outageTimeout())));
+        Duration outageEnd = lastResponse.plus(order.outageTimeout());
+        // A node reconnects after a stall. An exec that does not wait for locks must still wait for that.
+        boolean awaitsReconnect =
+                order.waitTimeout().isZero() && reason.isEmpty() && order.info().kind() != RunKind.HOLD;
+        Duration left = timeUntil(awaitsReconnect ? outageEnd : shorter(deadline, outageEnd));
         return left.isZero() ? giveUp(new Result.Unanswered(reason)) : retryIn(shorter(slowPoll(), left));
     }
 

@@ -46,8 +46,8 @@ public record ExecMessages(List<String> locks) {
                     case COVERED -> "skipped, because another run covers this slot";
                     case PAUSED -> "skipped, because the job is paused";
                     case WAITS -> refused.holder().map(ExecMessages::blocker).orElse("the job is paused");
-                    case SETTLED, GRANTED, GIVEN_UP ->
-                        "the command was not started, because an operator cancelled the job";
+                    case GIVEN_UP -> "the command was not started, because the reply that granted its lock was lost";
+                    case SETTLED, GRANTED -> "the command was not started, because an operator cancelled the job";
                 });
     }
 

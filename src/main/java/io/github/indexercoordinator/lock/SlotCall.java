@@ -27,14 +27,20 @@ import java.util.function.Function;
  *     the slot. It is recorded as waiting, so it is reported as missed unless a different server runs the job.
  * @param storesUpFor how long the lock stores have been responding since the caller last found them down; present if
  *     the call is decided as a {@link LateSlot}
+ * @param currentTry lets the call recognize a grant that it has not received or used
  */
 public record SlotCall(
-        String slotId, Duration calledAt, String user, boolean canStart, Optional<Duration> storesUpFor) {
+        String slotId,
+        Duration calledAt,
+        String user,
+        boolean canStart,
+        Optional<Duration> storesUpFor,
+        SlotTry currentTry) {
     private static final LedgerField<JsonObject> WRITE_TEST =
             new LedgerField<>("writeTest", Function.identity(), Function.identity());
 
     public SlotCall(String slotId, Duration calledAt, String user, boolean canStart) {
-        this(slotId, calledAt, user, canStart, Optional.empty());
+        this(slotId, calledAt, user, canStart, Optional.empty(), SlotTry.UNKNOWN);
     }
 
     public SlotCall(String slotId, Duration calledAt, String user) {
@@ -48,7 +54,11 @@ public record SlotCall(
 
     /** A retry of this call, which is decided as a late slot. */
     public SlotCall late(Duration upFor) {
-        return new SlotCall(slotId, calledAt, user, canStart, Optional.of(upFor));
+        return new SlotCall(slotId, calledAt, user, canStart, Optional.of(upFor), currentTry);
+    }
+
+    public SlotCall withTry(SlotTry next) {
+        return new SlotCall(slotId, calledAt, user, canStart, storesUpFor, next);
     }
 
     /**
@@ -88,12 +98,30 @@ public record SlotCall(
 
     /**
      * Decides the call. The answer is {@code GRANTED}, {@code WAITS}, {@code COVERED} by another run, {@code PAUSED} if
-     * the call is dropped, or {@code SETTLED} if an operator has cancelled it.
+     * the call is dropped, {@code SETTLED} if an operator has cancelled it, or {@code GIVEN_UP} if it has found a grant
+     * of its own that it cannot replace.
      */
     public Answer decide(Ledger ledger, LockObservation locks, RunInfo info, String token) {
         if (Decision.isRunning(ledger, token)) {
             return Decision.exec(ledger, locks, info, token);
         }
+        Optional<Long> unstarted = currentTry.unstartedGrant(ledger);
+        if (unstarted.isEmpty()) {
+            return decideSlot(ledger, locks, info, token);
+        }
+        if (unstarted.get() != ledger.fence()) {
+            return refusal(Kind.GIVEN_UP, ledger, ledger); // The grant is archived, and would cover the call.
+        }
+        long end = Math.max(locks.clockMicros() / 1000, ledger.last().info().endedAtMillis() + 1);
+        Ledger withdrawn = SlotRun.withdraw(ledger, ledger.last().neverStarted(end));
+        if (!currentTry.mayReplaceGrant()) {
+            return refusal(Kind.GIVEN_UP, ledger, withdrawn);
+        }
+        Answer answer = decideSlot(withdrawn, locks, info, token);
+        return new Answer(answer.kind(), answer.ledger(), /* mustBeStored= */ true, List.of());
+    }
+
+    private Answer decideSlot(Ledger ledger, LockObservation locks, RunInfo info, String token) {
         if (ledger.wantOf(slotId).isPresent()) {
             return refusal(Kind.COVERED, ledger, ledger); // A node has accepted a trigger for this slot.
         }
@@ -134,7 +162,8 @@ public record SlotCall(
                 WaitingCalls.outstanding(waiting).map(WaitingCalls::newest).orElse(Instant.EPOCH);
         long start = Math.max(Math.max(locks.clockMicros(), want) / 1000, newestCall.toEpochMilli());
         Answer granted = Decision.exec(waiting, locks, info.withStart(start), token);
-        return new Answer(Kind.GRANTED, SlotRun.mark(granted.ledger(), user), /* mustBeStored= */ true, List.of());
+        Ledger marked = currentTry.record(SlotRun.mark(granted.ledger(), user));
+        return new Answer(Kind.GRANTED, marked, /* mustBeStored= */ true, List.of());
     }
 
     /** The earliest start of a run that covers this call, in µs since 1970. */

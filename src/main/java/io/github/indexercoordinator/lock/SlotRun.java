@@ -56,6 +56,11 @@ public final class SlotRun {
         return ledger.get(MARK, ledger.fence());
     }
 
+    /** Records the end of a grant whose command never started, even if another node has abandoned it meanwhile. */
+    public static Ledger withdraw(Ledger ledger, LastRun neverStarted) {
+        return AbandonedRun.withdraw(ledger, neverStarted.fence()).ended(neverStarted, /* completed= */ false);
+    }
+
     /** Records an interrupted run as a failure, unless an operator has revoked it or a later run has replaced it. */
     public static Ledger abandon(Ledger ledger, LastRun ended, long atMillis) {
         if (ledger.fence() > ended.fence()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.SlotCall;
+import io.github.indexercoordinator.lock.SlotTry;
 import io.github.indexercoordinator.testing.ObservedFleet;
 import io.github.indexercoordinator.testing.ObservedFleet.ExecProcess;
 import io.github.indexercoordinator.testing.VirtualFleet;
@@ -61,6 +62,53 @@ final class ExecSlotTest {
         fleet.advanceSeconds(1);
 
         assertThat(verdict(shop, shop.slotCall())).isEqualTo(Kind.COVERED);
+    }
+
+    private static SlotCall tryOf(SlotCall call, int number) {
+        return call.withTry(new SlotTry("call", number, /* mayReplaceGrant= */ true));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void callRunsOnceAlthoughAnEarlierTryWasGranted(int secondsUntilRetry) throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOBS);
+        SlotCall call = shop.slotCall();
+        shop.attempt("a", tryOf(call, 0)).kill();
+        fleet.advanceSeconds(secondsUntilRetry);
+        if (secondsUntilRetry == 1) {
+            assertThat(verdict(shop, tryOf(call, 1))).isEqualTo(Kind.WAITS);
+            fleet.advanceSeconds(61);
+        }
+
+        shop.attempt("a", tryOf(call, 2)).exit(0);
+        fleet.advanceSeconds(60);
+
+        assertThat(verdict(shop, call)).isEqualTo(Kind.COVERED);
+        assertThat(shop.problems()).isEmpty();
+    }
+
+    @Test
+    void callThatWasPassedOnFailsAtItsOwnGrantAndTheRunIsMissed() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOBS);
+        SlotCall call = shop.slotCall();
+        shop.attempt("a", tryOf(call, 0)).kill();
+
+        SlotCall passedOn = call.withTry(new SlotTry("call", 1, /* mayReplaceGrant= */ false));
+        assertThat(verdict(shop, passedOn)).isEqualTo(Kind.GIVEN_UP);
+
+        fleet.advanceSeconds(180);
+        assertThat(shop.problems()).containsExactly("missed-run a");
+    }
+
+    @Test
+    void tryThatAStalledNodeDecidesLateDoesNotUndoALaterOne() throws Exception {
+        ObservedFleet shop = new ObservedFleet(fleet, JOBS);
+        SlotCall call = shop.slotCall();
+        ExecProcess run = shop.attempt("a", tryOf(call, 1));
+
+        assertThat(verdict(shop, tryOf(call, 0))).isEqualTo(Kind.COVERED);
+        run.exit(0);
+        assertThat(verdict(shop, tryOf(call, 0))).isEqualTo(Kind.COVERED);
     }
 
     @Test

@@ -75,6 +75,10 @@ public final class CoordinatorProcess implements AutoCloseable {
         Signal.send(name, process.pid());
     }
 
+    public long pid() {
+        return process.pid();
+    }
+
     /** Waits for the program to exit, and returns its exit code. */
     public int exitCode() throws InterruptedException {
         if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {

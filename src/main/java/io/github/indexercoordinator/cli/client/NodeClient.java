@@ -24,7 +24,9 @@ import java.util.function.Function;
 
 /** The HTTP client with which CLI commands call a node. */
 public final class NodeClient {
-    // Must be longer than the time that a node waits for a trigger decision before it responds.
+    /** How long {@code exec} and {@code trigger} wait for the reply of a node that has accepted their connection. */
+    public static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
+
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
     private final NodeTarget node;
@@ -50,7 +52,8 @@ public final class NodeClient {
      * or a {@link CommandFailure}.
      */
     public Future<Optional<JsonObject>> trigger(String job, JsonObject body) {
-        return ask(HttpMethod.POST, "/api/triggers/" + job + "?decision=true", body.toBuffer(), this::checkTrigger)
+        String path = "/api/triggers/" + job + "?decision=true";
+        return ask(HttpMethod.POST, path, body.toBuffer(), STALL_TIMEOUT, this::checkTrigger)
                 .map(answer -> Optional.ofNullable(answer.getJsonObject("decision")));
     }
 
@@ -70,6 +73,7 @@ public final class NodeClient {
                 HttpMethod.GET,
                 path,
                 Buffer.buffer(),
+                REQUEST_TIMEOUT,
                 answer -> answer.status() == 404
                         ? Future.failedFuture(MissingOutput.gone(problem(answer.status(), answer.content())))
                         : checkStatus(answer));
@@ -86,15 +90,15 @@ public final class NodeClient {
 
     /** Like {@link #get}, for any method. */
     public Future<JsonObject> ask(HttpMethod method, String path, Buffer body) {
-        return ask(method, path, body, this::checkStatus);
+        return ask(method, path, body, REQUEST_TIMEOUT, this::checkStatus);
     }
 
     private Future<JsonObject> ask(
-            HttpMethod method, String path, Buffer body, Function<Answer, Future<Buffer>> checkStatus) {
-        return send(options(method, path), body)
+            HttpMethod method, String path, Buffer body, Duration timeout, Function<Answer, Future<Buffer>> checkStatus) {
+        return send(options(method, path, timeout), body)
                 .compose(answer -> node.token().present()
                                 && (answer.status() == 401 || hasRestrictedContent(method, answer))
-                        ? send(withAuthorization(method + " " + path, options(method, path), answer.challenge()), body)
+                        ? send(withAuthorization(method + " " + path, options(method, path, timeout), answer.challenge()), body)
                         : Future.succeededFuture(answer))
                 .compose(checkStatus)
                 .map(JsonObject::new)
@@ -120,11 +124,11 @@ public final class NodeClient {
         }
     }
 
-    private RequestOptions options(HttpMethod method, String path) {
+    private RequestOptions options(HttpMethod method, String path, Duration timeout) {
         return new RequestOptions()
                 .setMethod(method)
                 .setAbsoluteURI(node.url() + path)
-                .setTimeout(REQUEST_TIMEOUT.toMillis())
+                .setTimeout(timeout.toMillis())
                 .putHeader(FleetHeaderCheck.HEADER, fleet);
     }
 

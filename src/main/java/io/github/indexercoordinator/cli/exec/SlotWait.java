@@ -9,6 +9,7 @@ import io.github.indexercoordinator.indexer.Exec.Result;
 import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.lock.Decision;
 import io.github.indexercoordinator.lock.SlotCall;
+import io.github.indexercoordinator.lock.SlotTry;
 import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -99,7 +100,7 @@ public final class SlotWait {
                 hasConnected = true;
                 waitsFor(messages.about(recovering.get()));
             } else {
-                SlotCall next = nextTry(call, limits, recovering.isPresent());
+                SlotCall next = nextTry(call, limits, recovering.isPresent()).withTry(numbered(call.currentTry()));
                 ExecSession session = loop.await(() -> Future.succeededFuture(sessions.apply(next)));
                 lastSession = session;
                 OptionalInt exitCode = exitCode(session, loop.await(session::run));
@@ -123,6 +124,11 @@ public final class SlotWait {
                 return signalled();
             }
         }
+    }
+
+    /** Numbers a try by the clock, which is ahead of the count of any launcher that has passed on this call. */
+    private SlotTry numbered(SlotTry first) {
+        return new SlotTry(first.call(), clock.now().toMillis(), first.mayReplaceGrant());
     }
 
     private Duration longestWait(Limits limits) {
@@ -170,6 +176,9 @@ public final class SlotWait {
                 hasConnected = true;
                 waitsFor(reason);
                 return OptionalInt.empty();
+            }
+            if (refused.kind() == Decision.Kind.GIVEN_UP) {
+                throw new CommandFailure(ExitCode.UNAVAILABLE, reason);
             }
             boolean cancelled = refused.kind() == Decision.Kind.SETTLED;
             (cancelled ? errors : hints).accept(reason);

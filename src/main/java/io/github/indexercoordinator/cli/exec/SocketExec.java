@@ -2,6 +2,7 @@ package io.github.indexercoordinator.cli.exec;
 
 import io.github.indexercoordinator.cli.client.CommandFailure;
 import io.github.indexercoordinator.cli.client.ExitCode;
+import io.github.indexercoordinator.cli.client.NodeClient;
 import io.github.indexercoordinator.cli.exec.NodeSocket.Line;
 import io.github.indexercoordinator.guard.CommandLauncher;
 import io.github.indexercoordinator.guard.CommandStartException;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -43,11 +45,12 @@ public record SocketExec(
         BootClock clock,
         Consumer<String> hints,
         Consumer<String> alarms) {
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     /** Matches the only environment variables that are accepted from the node. */
     private static final Pattern RUN_VARIABLE =
             Pattern.compile("\0(INDEXER_(?:ID|FENCE|ATTEMPT|LOCK_OWNER|TRIGGER_ID))=([\\w.:/@{}-]*)(?=\0)");
+
+    private static final Pattern START_BY = Pattern.compile("\0INDEXER_START_BY=(\\d{1,15})\0");
 
     /**
      * Blocks until the command has ended, and returns the exit code.
@@ -60,11 +63,15 @@ public record SocketExec(
         try (NodeSocket node = connect(start.plus(timeout))) {
             while (true) {
                 node.send("exec " + String.join(" ", names));
-                Line reply = node.receive(REPLY_TIMEOUT);
-                if (!reply.verb().equals("no")) {
-                    return supervise(node, launch(node, reply, command));
-                }
-                if (clock.now().minus(start).compareTo(timeout) >= 0) {
+                Line reply = node.receive(NodeClient.STALL_TIMEOUT);
+                Line deadlines = reply.verb().equals("guard") ? node.receive(NodeClient.STALL_TIMEOUT) : reply;
+                Duration waited = clock.now().minus(start);
+                if (isExpired(reply) && waited.compareTo(timeout.plus(NodeClient.STALL_TIMEOUT)) < 0) {
+                    returnGrant(node);
+                    var unused = awaitRelease(node, note -> {});
+                } else if (!reply.verb().equals("no")) {
+                    return supervise(node, launch(node, reply, deadlines, command));
+                } else if (waited.compareTo(timeout) >= 0) {
                     return refused.applyAsInt(reply.text());
                 }
                 Thread.sleep(RETRY_DELAY.toMillis());
@@ -95,9 +102,19 @@ public record SocketExec(
         }
     }
 
-    private GuardedProcess launch(NodeSocket node, Line grant, List<String> command)
-            throws CommandFailure, InterruptedException {
-        Line deadlines = grant.verb().equals("guard") ? node.receive(REPLY_TIMEOUT) : grant;
+    /** Whether a grant has arrived with too little of its lease left. */
+    private boolean isExpired(Line grant) {
+        Matcher limit = START_BY.matcher(grant.text());
+        return limit.find() && clock.now().compareTo(centiseconds(limit.group(1))) >= 0;
+    }
+
+    /** Reports that nothing was started, so that the node can release a grant at once. */
+    private static void returnGrant(NodeSocket node) {
+        node.send("refused\nempty 0 ended");
+    }
+
+    private GuardedProcess launch(NodeSocket node, Line grant, Line deadlines, List<String> command)
+            throws CommandFailure {
         Map<String, String> variables = RUN_VARIABLE
                 .matcher(grant.text())
                 .results()
@@ -106,7 +123,7 @@ public record SocketExec(
         variables.put("INDEXER_LOCK_KEY", target.lockKey());
         String owner = variables.getOrDefault("INDEXER_LOCK_OWNER", "");
         if (!deadlines.verb().equals("until") || OwnerToken.node(owner).isEmpty()) {
-            node.send("empty 0 ended"); // Nothing was started, so a late grant can be released at once.
+            returnGrant(node);
             throw new CommandFailure(
                     ExitCode.UNAVAILABLE,
                     messages().about("the node at " + socket + " granted no lock: " + deadlines.text()));
@@ -139,7 +156,7 @@ public record SocketExec(
         }
         node.send("empty " + ending.exitCode() + (ending.byItself() ? "" : " ended")
                 + (ending.killedChildren() ? " children" : ""));
-        boolean stored = awaitRelease(node);
+        boolean stored = awaitRelease(node, alarms);
         if (!leaseHeld || !ending.byItself()) {
             throw new CommandFailure(
                     ExitCode.LOCK_LOST,
@@ -172,11 +189,11 @@ public record SocketExec(
         }
     }
 
-    private boolean awaitRelease(NodeSocket node) throws InterruptedException {
+    private static boolean awaitRelease(NodeSocket node, Consumer<String> notes) throws InterruptedException {
         while (true) {
-            Line line = node.receive(REPLY_TIMEOUT);
+            Line line = node.receive(NodeClient.STALL_TIMEOUT);
             if (line.verb().equals("note")) {
-                alarms.accept(line.text());
+                notes.accept(line.text());
             } else if (!line.verb().equals("until") && !line.equals(Line.WOKEN)) {
                 return line.verb().equals("ok");
             }
@@ -189,8 +206,11 @@ public record SocketExec(
      */
     private static GuardTerm term(Line deadlines) {
         String[] times = deadlines.text().split(" ", -1);
-        return new GuardTerm(
-                Duration.ofMillis(10 * Long.parseLong(times[0])), Duration.ofMillis(10 * Long.parseLong(times[1])));
+        return new GuardTerm(centiseconds(times[0]), centiseconds(times[1]));
+    }
+
+    private static Duration centiseconds(String number) {
+        return Duration.ofMillis(10 * Long.parseLong(number));
     }
 
     private ExecMessages messages() {

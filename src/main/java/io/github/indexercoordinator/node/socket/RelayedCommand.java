@@ -13,10 +13,11 @@ import io.github.indexercoordinator.indexer.Exec;
 import io.github.indexercoordinator.indexer.ExecMessages;
 import io.github.indexercoordinator.indexer.LockTarget;
 import io.github.indexercoordinator.indexer.RunPings;
+import io.github.indexercoordinator.indexer.WorkHost;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
-import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -32,6 +33,8 @@ import org.slf4j.event.Level;
  */
 final class RelayedCommand implements Exec.Workload {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedCommand.class);
+    /** How long the client waits for the lock stores to confirm its result. */
+    private static final int CONFIRMATION_SECONDS = 5;
 
     private final LockTarget target;
     private final ExecMessages messages;
@@ -40,7 +43,7 @@ final class RelayedCommand implements Exec.Workload {
     private final CommandLauncher guards;
     private final RunPings pings;
     private final EventPublisher history;
-    private final BootClock clock;
+    private final WorkHost host;
     private final Consumer<String> toClient;
     private @Nullable Exec exec;
     private Future<Exec.Result> result = Future.failedFuture("not requested yet");
@@ -61,7 +64,7 @@ final class RelayedCommand implements Exec.Workload {
             CommandLauncher guards,
             RunPings pings,
             EventPublisher history,
-            BootClock clock,
+            WorkHost host,
             Consumer<String> toClient) {
         this.target = target;
         this.messages = messages;
@@ -70,15 +73,28 @@ final class RelayedCommand implements Exec.Workload {
         this.guards = guards;
         this.pings = pings;
         this.history = history;
-        this.clock = clock;
+        this.host = host;
         this.toClient = toClient;
-        this.guard = new RelayedGuard(toClient, clock);
+        this.guard = new RelayedGuard(toClient, host.clock());
     }
 
     Future<Exec.Result> acquire(Exec request) {
         exec = request;
         result = request.run();
+        guard.ended().onSuccess(ending -> limitConfirmation(CONFIRMATION_SECONDS));
         return result;
+    }
+
+    /** Lets the client exit if the release takes too long. Counts single seconds, so that a stall uses up only one. */
+    private void limitConfirmation(int secondsLeft) {
+        if (result.isComplete()) {
+            return;
+        }
+        if (secondsLeft == 0) {
+            toClient.accept("unconfirmed");
+        } else {
+            host.timers().after(Duration.ofSeconds(1), () -> limitConfirmation(secondsLeft - 1));
+        }
     }
 
     /** Completes when the locks are released or refused. */
@@ -103,14 +119,29 @@ final class RelayedCommand implements Exec.Workload {
         if (!resumes) {
             // The client waits this many seconds for a renewal, which leaves it time to resume the lease elsewhere.
             long renewalTimeoutSeconds =
-                    first.killBy().minus(clock.now()).dividedBy(2).toSeconds() + 1;
+                    target.terms().ttl().minusMillis(1).dividedBy(2).toSeconds() + 1;
             toClient.accept("guard " + renewalTimeoutSeconds + "\0"
+                    + "INDEXER_START_BY=" + startBy(first).toMillis() / 10 + "\0"
                     + (locksInMemory ? "INDEXER_LOCKS_IN_MEMORY=1\0" : "")
                     + String.join("\0", guards.recipe(target.command(run, List.of())))
                             .replace('\n', '\r'));
         }
         guard.attach(run.ownerToken(), first, requireNonNull(exec)::signal);
         return guard;
+    }
+
+    /**
+     * The boot clock time after which the client returns the grant and requests another. Half of the time until the
+     * first stop is then gone, so the command might be stopped before a renewal arrives.
+     */
+    private Duration startBy(GuardTerm first) {
+        Duration granted = first.killBy().minus(target.terms().ttl());
+        return granted.plus(first.stopAt()).dividedBy(2);
+    }
+
+    @Override
+    public boolean neverStarted() {
+        return guard.hasRefused();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node.socket;
 import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.lock.SlotCall;
+import io.github.indexercoordinator.lock.SlotTry;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.trigger.TriggerSlot;
 import java.time.Duration;
@@ -38,8 +39,9 @@ record SlotRequest(String job, Instant slotStart, SlotCall call) {
         }
         long period = Long.parseLong(words.get(0));
         String id = new TriggerSlot(Duration.ofSeconds(period)).id(calledTime);
-        SlotCall call =
-                new SlotCall(id, Durations.ofSeconds(uptime).plus(BootClock.STEP), user, !option.equals(CANNOT_START));
+        SlotCall call = new SlotCall(
+                        id, Durations.ofSeconds(uptime).plus(BootClock.STEP), user, !option.equals(CANNOT_START))
+                .withTry(SlotTry.inUptime(words.get(2)));
         if (option.startsWith(LATE)) {
             call = call.late(Durations.ofSeconds(Double.parseDouble(option.substring(LATE.length()))));
         }

@@ -284,9 +284,9 @@ final class SocketClient {
         if (why instanceof Result.Unanswered unanswered && unanswered.reason().isPresent()) {
             return "wait " + messages.about(unanswered.reason().get());
         }
-        if (server.isRefusedByStores()) {
-            // The launcher script matches "login is refused", and then does not wait for the node to connect.
-            return refused(why) + ": the node's login is refused; run indexer-coordinator doctor";
+        if (why instanceof Result.Unanswered && server.isRefusedByStores()) {
+            // The launcher of 1.2 does not know this verdict, and matches "login is refused" instead.
+            return "denied no lock store responds: the node's login is refused; run indexer-coordinator doctor";
         }
         return refused(why);
     }
@@ -356,6 +356,9 @@ final class SocketClient {
     private static String refused(Result why) {
         if (why instanceof Result.Held held) {
             return NO + " " + describe(held.holder());
+        }
+        if (why instanceof Result.GivenUp) {
+            return NO + " the command was not started";
         }
         Optional<String> reason = why instanceof Result.Unanswered unanswered ? unanswered.reason() : Optional.empty();
         return "silent no lock store responds" + reason.map(text -> ": " + text).orElse("");

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
  * socket's context.
  */
 final class SocketLocks {
-    /** How long a {@code lock} request waits for lock stores that are down before it fails. */
+    /** How long a {@code lock} or {@code exec} request waits for lock stores that are down before it fails. */
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(2);
 
     private final LiveConfiguration configuration;
@@ -101,7 +101,8 @@ final class SocketLocks {
         }
         Duration timeout = resumed.isPresent() ? target.terms().ttl() : Duration.ZERO;
         RunInfo info = RunInfo.exec(node(), LockTarget.execKind(configuration.current(), names));
-        Exec.Order order = new Exec.Order(target, timeout, timeout, info, resumed.isPresent());
+        Duration outageTimeout = resumed.isPresent() ? timeout : STORE_TIMEOUT;
+        Exec.Order order = new Exec.Order(target, timeout, outageTimeout, info, resumed.isPresent());
         return start(order, names, resumed, lines);
     }
 
@@ -145,7 +146,7 @@ final class SocketLocks {
                 guards,
                 pings,
                 history,
-                host.clock(),
+                host,
                 lines);
         Exec exec = create(order, () -> resumed.orElseGet(this::newToken), call);
         track(exec, call.acquire(exec));

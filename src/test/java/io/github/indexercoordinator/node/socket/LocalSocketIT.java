@@ -255,11 +255,8 @@ final class LocalSocketIT extends LocalSocketSite {
             assertEquals(HELD, withoutJava(script, "exec", "--group=catalog", "--", "true"));
         }
         node.signal("STOP");
-        assertEquals(NO_JAVA, withoutJava(script, "exec", "price", "--", "true"), "a frozen node is not waited for");
+        assertEquals(NO_JAVA, withoutJava(script, "status"), "status does not wait for a frozen node");
         node.signal("CONT");
-        try (Program other = new Program(socket("web1"))) {
-            assertTrue(String.valueOf(other.request("lock 5 price")).startsWith("ok "), "nobody has it who has gone");
-        }
     }
 
     /**

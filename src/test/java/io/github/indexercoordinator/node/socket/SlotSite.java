@@ -62,6 +62,11 @@ final class SlotSite implements AutoCloseable {
      * @param stores the configuration of the lock stores
      */
     SlotSite(Path folder, String stores) throws IOException {
+        this(folder, stores, "");
+    }
+
+    /** @param moreJobs further entries of {@code indexers}, indented by two spaces */
+    SlotSite(Path folder, String stores, String moreJobs) throws IOException {
         this.folder = folder;
         monitor = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         monitor.createContext("/", request -> {
@@ -81,7 +86,8 @@ final class SlotSite implements AutoCloseable {
                     configuration(server),
                     "node: %s\n%s\nhttp: { port: %d }\ndoor: { socket: %s }\n"
                                     .formatted(server, stores, Ports.free(), socket(server))
-                            + JOBS.formatted(folder, monitor.getAddress().getPort()));
+                            + JOBS.formatted(folder, monitor.getAddress().getPort())
+                            + moreJobs);
             Files.setPosixFilePermissions(configuration(server), PosixFilePermissions.fromString("rw-------"));
         }
     }
@@ -99,6 +105,10 @@ final class SlotSite implements AutoCloseable {
                 CoordinatorProcess.start(folder, "-c", configuration(server).toString(), "run");
         nodes.put(server, node);
         eventually("it has started", () -> (node.out() + node.err()).contains("started"));
+    }
+
+    CoordinatorProcess node(String server) {
+        return Objects.requireNonNull(nodes.get(server));
     }
 
     void killNode(String server) {
@@ -120,9 +130,14 @@ final class SlotSite implements AutoCloseable {
         return start(List.of(), server, /* jvm= */ true, arguments);
     }
 
+    /** Runs any command through web1's launcher. A fallback to a JVM exits with 78. */
+    Process withoutJvm(String arguments) throws IOException {
+        return start(List.of(), "web1", /* jvm= */ false, arguments);
+    }
+
     /** Returns the log of the server's node. */
     String log(String server) throws IOException {
-        CoordinatorProcess node = Objects.requireNonNull(nodes.get(server));
+        CoordinatorProcess node = node(server);
         return node.out() + node.err();
     }
 

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.indexercoordinator.lock.SlotTry;
 import io.github.indexercoordinator.testing.Signal;
+import io.github.indexercoordinator.trigger.TriggerSlot;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -16,8 +18,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,21 +90,40 @@ final class SocketClientIT {
                 "mysql:\n  socket: /none/a\ndoor:\r\n  # socket: /none/b\r\n\r\n  mode: '600'\r\n  socket: %s\r\n"
             })
     void launcherFindsTheSocketInAnyYamlStyle(String configuration) throws Exception {
-        assertThat(call(configuration, "trigger -q --slot=10m a b", "ok [{\"event\":\"lock-won\"}]"))
-                .isEqualTo(new Call("trigger-slot 0 600 a b", 0, ""));
+        assertSlotIsTriggered(configuration, "trigger -q --slot=10m a b", Duration.ofMinutes(10));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"trigger a --slot=10m b --quiet", "trigger --slot=10m -q a b"})
     void triggerTakesItsOptionsInAnyOrder(String arguments) throws Exception {
-        assertThat(call("door.socket: %s", arguments, "ok [{\"event\":\"lock-won\"}]"))
-                .isEqualTo(new Call("trigger-slot 0 600 a b", 0, ""));
+        assertSlotIsTriggered("door.socket: %s", arguments, Duration.ofMinutes(10));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 45, 60, 3600})
+    void triggerNamesTheSlotOfItsCallAsAJvmWould(int seconds) throws Exception {
+        assertSlotIsTriggered("door.socket: %s", "trigger -q --slot=" + seconds + "s a b", Duration.ofSeconds(seconds));
+    }
+
+    private void assertSlotIsTriggered(String configuration, String arguments, Duration length) throws Exception {
+        long start = Instant.now().getEpochSecond();
+        Call call = call(configuration, arguments, "ok [{\"event\":\"lock-won\"}]");
+        assertThat(LongStream.rangeClosed(start - 1, Instant.now().getEpochSecond())
+                        .mapToObj(second -> new TriggerSlot(length).id(Instant.ofEpochSecond(second)))
+                        .map(id -> new Call("trigger-slot 0 id=" + id + " a b", 0, "")))
+                .contains(call);
+    }
+
+    private static String triggerId(Call call) {
+        return call.request().replaceFirst("(?s).*?id=(\\S+).*", "$1");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             exec -q --slot a -- x           | error unknown request "slot"    | 78  | no java
             exec -q --wait=0s --slot a -- x | silent no lock store responds   | 69  | no lock store responds
+            exec -q --wait a --slot -- x    | silent the login is refused     | 69  | login is refused
+            exec -q --wait a --slot -- x    | denied wrong password           | 69  | wrong password
             exec -q --slot a -- x           | cancelled a: cancelled          | 76  | a: cancelled
             exec -q --wait=0s --slot a -- x | wait a: blocked                 | 75  | was not started
             exec --slot a -- x              | skipped a: paused               | 0   | a: paused
@@ -183,9 +207,8 @@ final class SocketClientIT {
     @Test
     void jvmFallbackReusesTheTriggerId() throws Exception {
         installJavaThatPrintsItsArguments();
-        Call call = call(
-                "door.socket: %s", "trigger -q --slot a b", "no [{\"triggerId\":\"t-1\",\"reason\":\"unavailable\"}]");
-        assertThat(call.output()).endsWith(" trigger -q --id=t-1 a b\n");
+        Call call = call("door.socket: %s", "trigger -q --slot a b", "no [{\"reason\":\"unavailable\"}]");
+        assertThat(call.output()).endsWith(" trigger -q --id=" + triggerId(call) + " a b\n");
 
         Files.delete(installed("socket"));
         Call unanswered = call("door.socket: %s", "trigger -q a", "");
@@ -194,8 +217,7 @@ final class SocketClientIT {
     }
 
     private static String waiting(String job, int remainingMs) {
-        return "{\"event\":\"waiting\",\"indexer\":\"%s\",\"triggerId\":\"t-1\",\"remainingWaitMs\":%d}"
-                .formatted(job, remainingMs);
+        return "{\"event\":\"waiting\",\"indexer\":\"%s\",\"remainingWaitMs\":%d}".formatted(job, remainingMs);
     }
 
     private Call converse(String arguments, String... replies) throws Exception {
@@ -211,9 +233,12 @@ final class SocketClientIT {
                 "wait [{\"event\":\"queued\"}," + waiting("b", 60_000) + "]",
                 "ok [{\"event\":\"queued\"}]");
 
-        assertThat(call.request().replaceAll("\\d+\\.\\d+", "AGE").lines())
+        assertThat(call.request()
+                        .replace(triggerId(call), "t-1")
+                        .replaceAll("\\d+\\.\\d+", "AGE")
+                        .lines())
                 .containsExactly(
-                        "trigger-slot 0 60 a b",
+                        "trigger-slot 0 id=t-1 a b",
                         "trigger-slot AGE id=t-1 a b",
                         "trigger-slot AGE id=t-1 a b",
                         "trigger-slot AGE id=t-1 b");
@@ -229,10 +254,10 @@ final class SocketClientIT {
                 "wait [" + waiting("a", 0) + "," + waiting("b", 60_000) + "]",
                 "ok [{\"event\":\"queued\"}]");
 
-        assertThat(call.request()).endsWith("id=t-1 b");
+        assertThat(call.request()).endsWith("id=" + triggerId(call) + " b");
         assertThat(call.output())
                 .startsWith("trigger a failed")
-                .contains("(t-1)")
+                .contains("(" + triggerId(call) + ")")
                 .hasLineCount(1);
         assertThat(call.exitCode()).isEqualTo(69);
     }
@@ -243,7 +268,8 @@ final class SocketClientIT {
 
         Call call = converse("trigger -q --slot a", "wait [" + waiting("a", 60_000) + "]");
 
-        assertThat(call.output()).containsPattern(" trigger -q --id=t-1 --called-uptime=[\\d.]+ a\n");
+        assertThat(call.output())
+                .containsPattern(" trigger -q --id=" + triggerId(call) + " --called-uptime=[\\d.]+ a\n");
         assertThat(call.exitCode()).isZero();
     }
 
@@ -274,6 +300,31 @@ final class SocketClientIT {
         Call call = converse("exec -q --slot a -- x", "wait a: Redis has restarted", "ok 60", "skipped a: paused");
 
         assertThat(call.request()).matches("(?s).* a late=[1-9][\\d.]+");
+    }
+
+    @Test
+    void eachTryOfASlotCallHasTheSameIdAndAHigherNumber() throws Exception {
+        Call call = converse("exec -q --wait --slot a -- x", NO_STORE, "skipped a: covered");
+
+        List<SlotTry> tries = call.request()
+                .lines()
+                .map(request -> SlotTry.inUptime(request.split(" ", -1)[3]))
+                .toList();
+        assertThat(tries)
+                .containsExactly(
+                        new SlotTry(tries.get(0).call(), 0, true),
+                        new SlotTry(tries.get(0).call(), 1, true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"exec a -- x, no a is held, 75", "exec --slot a -- x, cancelled a, 76"})
+    void expiredGrantStartsNothingAndIsRequestedAgain(String arguments, String reply, int exitCode) throws Exception {
+        String grant = "guard 5\0INDEXER_START_BY=1\0echo\0started\nuntil 2 3\nno the command was not started";
+
+        Call call = converse(arguments, grant, reply);
+
+        assertThat(call.output()).doesNotContain("started").hasLineCount(1);
+        assertThat(call.exitCode()).isEqualTo(exitCode);
     }
 
     private void installJavaThatPrintsItsArguments() throws IOException {
