@@ -193,6 +193,7 @@ TriggerRejectedEvent:
     triggerId: { type: [string, "null"] }
     source: { type: string }
     error: { type: string }
+    unknownIndexer: { type: string, description: "The job name that the node does not know, shortened." }
 
 StoreDownEvent:
   description: A lock store stopped responding to this node.

@@ -10,7 +10,12 @@ Error:
     status: { type: integer, format: int64 }
     detail: { type: string }
     reasons: { type: array, items: { type: string }, description: Why the node is not ready or not live. }
-    reason: { type: string, description: "Why a trigger was not confirmed: unavailable, not-eligible or draining." }
+    reason:
+      type: string
+      description: >-
+        Why a trigger was not confirmed (unavailable, not-eligible or draining), or why a run's output is missing
+        (unknown-run or no-output).
+    explanation: { type: string, description: "With no-output, the part of detail that gives the cause." }
     remainingWaitMs:
       type: integer
       format: int64
@@ -307,6 +312,7 @@ Problem:
         For example failing, hung, overdue, blocked, missed-run, interrupted, killed-children, unexpected-output,
         exec-failed, overlap, node-crashed,
         node-gone, too-few-nodes, no-nodes, store-down, config-mismatch, notify-failed, ping-failed or magento-cron.
+    minNodes: { type: integer, description: "For too-few-nodes, the setting that is not met." }
     severity: { type: string, description: warning or critical. }
     subject:
       type: string

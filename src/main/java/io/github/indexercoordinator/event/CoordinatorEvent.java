@@ -270,10 +270,25 @@ public sealed interface CoordinatorEvent {
         }
     }
 
-    /** A trigger was invalid, or the node was overloaded. */
+    /**
+     * A trigger was invalid, or the node was overloaded.
+     *
+     * @param unknownIndexer the name that the node does not know, shortened; empty for any other cause
+     */
     record TriggerRejected(
-            Optional<String> indexer, Instant at, Optional<String> triggerId, String source, String error)
+            Optional<String> indexer,
+            Instant at,
+            Optional<String> triggerId,
+            String source,
+            String error,
+            Optional<String> unknownIndexer)
             implements CoordinatorEvent {
+        /** A rejection that names no unknown job. */
+        public TriggerRejected(
+                Optional<String> indexer, Instant at, Optional<String> triggerId, String source, String error) {
+            this(indexer, at, triggerId, source, error, Optional.empty());
+        }
+
         @Override
         public String name() {
             return "trigger-rejected";

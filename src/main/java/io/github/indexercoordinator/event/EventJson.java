@@ -60,7 +60,9 @@ public record EventJson(String node) {
         } else if (event instanceof LockRevoked revoked) {
             return lockRevoked(revoked);
         } else if (event instanceof TriggerRejected rejected) {
-            return trigger(rejected.triggerId(), rejected.source()).put("error", rejected.error());
+            JsonObject json = trigger(rejected.triggerId(), rejected.source()).put("error", rejected.error());
+            rejected.unknownIndexer().ifPresent(name -> json.put("unknownIndexer", name));
+            return json;
         } else if (event instanceof Heartbeat heartbeat) {
             return run(heartbeat.run()).put("remainingMs", heartbeat.remaining().toMillis());
         } else if (event instanceof StoreDown down) {

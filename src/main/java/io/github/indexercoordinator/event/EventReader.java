@@ -61,7 +61,13 @@ public final class EventReader {
             case "lock-lost" -> new LockLost(job, at, run(), text("cause"));
             case "lock-revoked" -> revoked(job, at);
             case "trigger-rejected" ->
-                new TriggerRejected(optional("indexer"), at, optional("triggerId"), text("source"), text("error"));
+                new TriggerRejected(
+                        optional("indexer"),
+                        at,
+                        optional("triggerId"),
+                        text("source"),
+                        text("error"),
+                        optional("unknownIndexer"));
             case "heartbeat" -> new Heartbeat(job, at, run(), duration("remainingMs"));
             case "store-down" -> new StoreDown(at, text("store"), text("error"));
             case "store-up" -> new StoreUp(at, text("store"));

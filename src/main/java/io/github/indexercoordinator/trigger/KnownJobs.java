@@ -17,10 +17,9 @@ public final class KnownJobs {
     /** A longer name gets no suggestion. */
     private static final int MAX_COMPARED_LENGTH = 64;
     /**
-     * The start of the error for an unknown job. Do not change it: published versions of the {@code trigger} command
-     * search rejections for this text.
+     * The start of the error for an unknown job. The {@code trigger} command of 1.2 searches rejections for this text.
      */
-    static final String UNKNOWN = "unknown indexer \"";
+    private static final String UNKNOWN = "unknown indexer \"";
 
     private final Supplier<Set<String>> ids;
     private final Function<String, Optional<String>> refusals;

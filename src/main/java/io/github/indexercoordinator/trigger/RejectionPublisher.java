@@ -46,7 +46,8 @@ public final class RejectionPublisher {
     }
 
     private TriggerRejected event(TriggerRejection rejection, String source) {
-        return new TriggerRejected(rejection.job(), clock.instant(), rejection.id(), source, rejection.error());
+        return new TriggerRejected(
+                rejection.job(), clock.instant(), rejection.id(), source, rejection.error(), rejection.unknownJob());
     }
 
     private synchronized boolean isWithinLimit(Cause cause, Instant now) {

@@ -185,8 +185,7 @@ public final class TriggerParser {
         return names.stream()
                 .filter(name -> !known.contains(name))
                 .limit(MAX_REJECTIONS)
-                .map(name -> new TriggerRejection(
-                        Cause.UNKNOWN_INDEXER, Optional.empty(), id, () -> known.unknownJobError(name)))
+                .map(name -> TriggerRejection.ofUnknownJob(name, id, () -> known.unknownJobError(name)))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.trigger;
 
+import io.github.indexercoordinator.config.PrintableText;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -9,8 +10,14 @@ import java.util.function.Supplier;
  * @param job the job's name, if it is configured
  * @param id the trigger's id, if it is well-formed
  * @param errorText builds the error on demand, because finding a similar job name is expensive
+ * @param unknownJob the name that is not configured, shortened
  */
-public record TriggerRejection(Cause cause, Optional<String> job, Optional<String> id, Supplier<String> errorText) {
+public record TriggerRejection(
+        Cause cause,
+        Optional<String> job,
+        Optional<String> id,
+        Supplier<String> errorText,
+        Optional<String> unknownJob) {
     /** The kinds of rejection. Each has its own rate limit in {@link RejectionPublisher}. */
     public enum Cause {
         TOO_LARGE,
@@ -22,6 +29,15 @@ public record TriggerRejection(Cause cause, Optional<String> job, Optional<Strin
         REFUSED,
         /** Too many triggers are waiting for a decision on this node. */
         OVERLOADED
+    }
+
+    public TriggerRejection(Cause cause, Optional<String> job, Optional<String> id, Supplier<String> errorText) {
+        this(cause, job, id, errorText, Optional.empty());
+    }
+
+    static TriggerRejection ofUnknownJob(String name, Optional<String> id, Supplier<String> errorText) {
+        return new TriggerRejection(
+                Cause.UNKNOWN_INDEXER, Optional.empty(), id, errorText, Optional.of(PrintableText.excerpt(name)));
     }
 
     static TriggerRejection of(Cause cause, String error) {

@@ -74,9 +74,12 @@ public final class NodeClient {
                 path,
                 Buffer.buffer(),
                 REQUEST_TIMEOUT,
-                answer -> answer.status() == 404
-                        ? Future.failedFuture(MissingOutput.gone(problem(answer.status(), answer.content())))
-                        : checkStatus(answer));
+                answer -> answer.status() == 404 ? Future.failedFuture(missingOutput(answer)) : checkStatus(answer));
+    }
+
+    private static MissingOutput missingOutput(Answer answer) {
+        return MissingOutput.inError(problemDetails(answer.content()))
+                .orElseGet(() -> MissingOutput.gone(problem(answer.status(), answer.content())));
     }
 
     public static String encode(String parameter) {
@@ -94,11 +97,18 @@ public final class NodeClient {
     }
 
     private Future<JsonObject> ask(
-            HttpMethod method, String path, Buffer body, Duration timeout, Function<Answer, Future<Buffer>> checkStatus) {
+            HttpMethod method,
+            String path,
+            Buffer body,
+            Duration timeout,
+            Function<Answer, Future<Buffer>> checkStatus) {
         return send(options(method, path, timeout), body)
                 .compose(answer -> node.token().present()
                                 && (answer.status() == 401 || hasRestrictedContent(method, answer))
-                        ? send(withAuthorization(method + " " + path, options(method, path, timeout), answer.challenge()), body)
+                        ? send(
+                                withAuthorization(
+                                        method + " " + path, options(method, path, timeout), answer.challenge()),
+                                body)
                         : Future.succeededFuture(answer))
                 .compose(checkStatus)
                 .map(JsonObject::new)

@@ -13,8 +13,9 @@ import java.util.Optional;
  * Interprets the failure of a trigger that was sent to one node over HTTP.
  *
  * @param whyOverHttp why the trigger was sent over HTTP instead of only through Redis
+ * @param lacksRedis whether publishing the trigger has failed
  */
-record HttpFailure(String whyOverHttp, Throwable cause) {
+record HttpFailure(String whyOverHttp, boolean lacksRedis, Throwable cause) {
     /** How much longer the trigger waits on that node for a lock store; empty if it does not wait. */
     Optional<Duration> remainingWait() {
         return cause instanceof TriggerRefusal refusal ? refusal.remainingWait() : Optional.empty();
@@ -58,7 +59,6 @@ record HttpFailure(String whyOverHttp, Throwable cause) {
     }
 
     private String storesUnavailable(TriggerAnswers answers) {
-        boolean lacksRedis = whyOverHttp.startsWith(FleetHistory.REDIS_UNAVAILABLE);
         return answers.mayStillRun(lacksRedis ? FleetHistory.REDIS_UNAVAILABLE : "its lock stores are unavailable");
     }
 }

@@ -159,7 +159,8 @@ public final class TriggerSession {
 
     private Future<Void> published(AsyncResult<Long> subscribers) {
         if (subscribers.failed()) {
-            return askNode(FleetHistory.redisUnavailable(subscribers.cause()));
+            waits.values().forEach(wait -> wait.publishingFailed(FleetHistory.redisUnavailable(subscribers.cause())));
+            return Future.succeededFuture();
         }
         if (subscribers.result() == 0) {
             if (configuration.redis().topology() == Topology.CLUSTER) {

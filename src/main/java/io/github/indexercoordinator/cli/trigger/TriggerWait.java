@@ -80,6 +80,7 @@ final class TriggerWait {
     /** Null until the trigger is sent over HTTP. */
     private @Nullable String whyNodeWasAsked;
 
+    private boolean lacksRedis;
     private boolean requestInFlight;
     private boolean mayHaveUncountedNodes;
     /** Whether the ledger has shown the trigger. */
@@ -91,7 +92,7 @@ final class TriggerWait {
     private @Nullable Duration storeWaitEnd;
 
     /**
-     * Creates the wait. It starts with {@link #published} or {@link #askNode}.
+     * Creates the wait. It starts with {@link #published}, {@link #publishingFailed} or {@link #askNode}.
      *
      * @param listener receives the events that concern this trigger
      */
@@ -140,6 +141,12 @@ final class TriggerWait {
         answers.expect(1);
     }
 
+    /** Sends the trigger over HTTP, because it could not be published. */
+    void publishingFailed(String reason) {
+        lacksRedis = true;
+        askNode(reason);
+    }
+
     /** Sends the trigger over HTTP. It keeps its id, so it cannot cause a second run. */
     void askNode(String reason) {
         start();
@@ -154,7 +161,7 @@ final class TriggerWait {
                 })
                 .onFailure(cause -> {
                     requestInFlight = false;
-                    HttpFailure failure = new HttpFailure(reason, cause);
+                    HttpFailure failure = new HttpFailure(reason, lacksRedis, cause);
                     if (!confirmed() && !keepsWaitingAfter(failure)) {
                         decide(failure.verdict(answers));
                     }

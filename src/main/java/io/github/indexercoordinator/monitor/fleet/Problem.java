@@ -35,9 +35,10 @@ public record Problem(
      *
      * @param expiresAt when the problem stops being listed, even without evidence that it is resolved
      * @param runId the id of the failed run that the problem concerns, or empty
+     * @param minNodes the setting that too few nodes are running for; otherwise 0
      */
-    public record Notes(Optional<Silence> silence, Optional<Instant> expiresAt, String runId) {
-        static final Notes NONE = new Notes(Optional.empty(), Optional.empty(), "");
+    public record Notes(Optional<Silence> silence, Optional<Instant> expiresAt, String runId, int minNodes) {
+        static final Notes NONE = new Notes(Optional.empty(), Optional.empty(), "", 0);
     }
 
     /** How urgent a problem is, in ascending order. */
@@ -115,15 +116,19 @@ public record Problem(
     }
 
     public Problem withSilence(Silence silence) {
-        return with(new Notes(Optional.of(silence), notes.expiresAt, notes.runId));
+        return with(new Notes(Optional.of(silence), notes.expiresAt, notes.runId, notes.minNodes));
     }
 
     public Problem withExpiry(Instant time) {
-        return with(new Notes(notes.silence, Optional.of(time), notes.runId));
+        return with(new Notes(notes.silence, Optional.of(time), notes.runId, notes.minNodes));
     }
 
     public Problem withRun(String runId) {
-        return with(new Notes(notes.silence, notes.expiresAt, runId));
+        return with(new Notes(notes.silence, notes.expiresAt, runId, notes.minNodes));
+    }
+
+    public Problem withMinNodes(int minNodes) {
+        return with(new Notes(notes.silence, notes.expiresAt, notes.runId, minNodes));
     }
 
     private Problem with(Notes changed) {
@@ -140,7 +145,7 @@ public record Problem(
 
     /** The public JSON form, including the job output. */
     public JsonObject toJson() {
-        return new JsonObject()
+        JsonObject json = new JsonObject()
                 .put("kind", kind)
                 .put("severity", severity.label())
                 .put("subject", subject)
@@ -153,6 +158,7 @@ public record Problem(
                 .put("runId", notes.runId.isEmpty() ? null : notes.runId)
                 .put("expiresAt", notes.expiresAt.map(Instant::toString).orElse(null))
                 .mergeIn(Silence.toJson(notes.silence));
+        return notes.minNodes > 0 ? json.put("minNodes", notes.minNodes) : json;
     }
 
     /** Reads the form of {@link #toJson()}; empty if it is malformed. An unknown severity counts as a warning. */
@@ -171,6 +177,7 @@ public record Problem(
                 fields.text("output"),
                 (int) fields.number("failures"),
                 fields.flag("quiet"),
-                new Notes(Silence.fromJson(json), fields.instant("expiresAt"), fields.text("runId"))));
+                new Notes(Silence.fromJson(json), fields.instant("expiresAt"), fields.text("runId"), (int)
+                        fields.number("minNodes"))));
     }
 }

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.history;
 
 import io.github.indexercoordinator.config.PrintableText;
+import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
 /** Reports that a source cannot return a run's output. */
@@ -11,6 +12,8 @@ public final class MissingOutput extends Exception {
      * Advice for an unreachable node. A replaced container never comes back, but a log collector may have kept its log.
      */
     private static final String SEARCH_LOG = ". If that node does not return, search its log for the run ID";
+
+    private static final String UNKNOWN_RUN = "unknown-run";
 
     /** Why the output is missing, ordered from the least to the most informative reason. */
     public enum Kind {
@@ -54,13 +57,29 @@ public final class MissingOutput extends Exception {
 
     /** The error for a user who asked for this run. */
     public String sentence(String runId) {
-        if (kind == Kind.UNREACHABLE) {
-            return sentenceStart(runId) + reason() + SEARCH_LOG + ".";
-        }
-        return sentenceStart(runId) + reason() + ".";
+        return sentenceStart(runId) + reasonWithAdvice() + ".";
     }
 
-    /** Extracts the reason from another node's {@link #sentence}; empty if the text has a different form. */
+    private String reasonWithAdvice() {
+        return kind == Kind.UNREACHABLE ? reason() + SEARCH_LOG : reason();
+    }
+
+    /** The fields of an HTTP error from which {@link #inError} restores this failure. */
+    public JsonObject errorFields() {
+        return kind == Kind.NOT_HERE
+                ? JsonObject.of("reason", UNKNOWN_RUN)
+                : JsonObject.of("reason", "no-output", "explanation", reasonWithAdvice());
+    }
+
+    /** Reads a node's HTTP error; empty if it lacks the {@link #errorFields}. */
+    public static Optional<MissingOutput> inError(JsonObject error) {
+        if (UNKNOWN_RUN.equals(error.getValue("reason"))) {
+            return Optional.of(notHere());
+        }
+        return Optional.ofNullable(error.getString("explanation")).map(MissingOutput::gone);
+    }
+
+    /** Extracts the reason from the {@link #sentence} of a node of 1.2; empty if the text has a different form. */
     static Optional<String> reasonIn(String sentence, String runId) {
         String start = sentenceStart(runId);
         return sentence.startsWith(start) && sentence.endsWith(".")

@@ -48,22 +48,23 @@ final class TooFewNodesRule extends NodeRule {
                 ? "Check the Java application on the missing servers"
                 : "On the missing servers: " + ServiceAdvice.of("status");
         Problem problem = Problem.critical(
-                ProblemKind.TOO_FEW_NODES,
-                Subjects.FLEET,
-                "Only " + nodes.live().size() + ofMinimum(fleet)
-                        + (nodes.live().size() == 1 ? "is" : "are") + " running"
-                        + (names.isEmpty() ? "" : "; last to leave: " + names),
-                check + ". If the fleet is smaller now, lower minNodes");
+                        ProblemKind.TOO_FEW_NODES,
+                        Subjects.FLEET,
+                        "Only " + nodes.live().size() + " of " + wanted + " nodes (minNodes) "
+                                + (nodes.live().size() == 1 ? "is" : "are") + " running"
+                                + (names.isEmpty() ? "" : "; last to leave: " + names),
+                        check + ". If the fleet is smaller now, lower minNodes")
+                .withMinNodes(wanted);
         findings.report(since.map(problem::withSince).orElse(problem));
     }
 
     /** Whether {@code minNodes} still has the value that it had when the problem was found. */
     static boolean hasSameMinimum(Problem problem, FleetSnapshot fleet) {
-        return problem.summary().contains(ofMinimum(fleet));
-    }
-
-    private static String ofMinimum(FleetSnapshot fleet) {
-        return " of " + fleet.configuration().minNodes() + " nodes (minNodes) ";
+        int current = fleet.configuration().minNodes();
+        if (problem.notes().minNodes() == 0) { // A node of 1.2 has recorded the problem.
+            return problem.summary().contains(" of " + current + " nodes (minNodes) ");
+        }
+        return problem.notes().minNodes() == current;
     }
 
     /** The most recent departures, newest first. The shortage started with the last one in the list. */

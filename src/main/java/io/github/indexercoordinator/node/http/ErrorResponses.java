@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node.http;
 import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.monitor.history.HistoryUnavailable;
+import io.github.indexercoordinator.monitor.history.MissingOutput;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
@@ -58,7 +59,11 @@ final class ErrorResponses {
         String detail = request.failure() instanceof HttpException error && error.getPayload() != null
                 ? error.getPayload()
                 : DEFAULT_DETAILS.getOrDefault(status, "");
-        send(request, status, new JsonObject().put("detail", detail));
+        JsonObject fields = new JsonObject().put("detail", detail);
+        if (request.failure() instanceof HttpException error && error.getCause() instanceof MissingOutput missing) {
+            fields.mergeIn(missing.errorFields());
+        }
+        send(request, status, fields);
     }
 
     static void send(RoutingContext request, int status, JsonObject extraFields) {

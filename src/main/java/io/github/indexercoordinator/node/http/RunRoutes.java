@@ -118,6 +118,8 @@ public final class RunRoutes implements HttpRoutes {
     }
 
     private static Throwable explain(String runId, Throwable cause) {
-        return cause instanceof MissingOutput missing ? new HttpException(404, missing.sentence(runId)) : cause;
+        return cause instanceof MissingOutput missing
+                ? new HttpException(404, missing.sentence(runId), missing)
+                : cause;
     }
 }

@@ -83,13 +83,14 @@ final class TriggerWaitTest implements TriggerWait.Source {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "Redis is unavailable: refused, Redis is unavailable",
-        "no node is subscribed, its lock stores are unavailable"
-    })
-    void storeOutageReportedOverHttpNamesTheTriggerIdForARetry(String reason, String cause) {
+    @CsvSource({"true, Redis is unavailable", "false, its lock stores are unavailable"})
+    void storeOutageReportedOverHttpNamesTheTriggerIdForARetry(boolean lacksRedis, String cause) {
         httpAnswer = refusedAs("unavailable", null);
-        wait.askNode(reason);
+        if (lacksRedis) {
+            wait.publishingFailed("any wording");
+        } else {
+            wait.askNode("any wording");
+        }
         String message =
                 "not started yet: " + cause + "; the job may still run, so retry with the same id (" + ID + ")";
         assertThat(wait.verdict().result()).isEqualTo(Verdict.refusal(ExitCode.UNAVAILABLE, message));
@@ -134,7 +135,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     void slotCallRetriesItsNodeUntilTheTriggerIsDecided() {
         startSlotCall();
         httpAnswer = refusedAs("unavailable", 300_000L);
-        wait.askNode("Redis is unavailable");
+        wait.publishingFailed("Redis is unavailable");
         assertWaitsFor(90);
 
         httpAnswer = Future.succeededFuture(Optional.of(event("lock-won")));
@@ -146,7 +147,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     void slotCallFailsWhenTheNodeReportsNoRemainingWait() {
         startSlotCall();
         httpAnswer = refusedAs("unavailable", 1_000L);
-        wait.askNode("Redis is unavailable");
+        wait.publishingFailed("Redis is unavailable");
 
         httpAnswer = refusedAs("unavailable", 0L);
 
@@ -157,7 +158,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
     void slotCallWaitsForItsNodeOnlyUntilTheGracePeriodEnds() {
         startSlotCall();
         httpAnswer = refusedAs("unavailable", 60_000L);
-        wait.askNode("Redis is unavailable");
+        wait.publishingFailed("Redis is unavailable");
 
         httpAnswer = refusedAs("draining", null);
         assertWaitsFor(10);
@@ -172,7 +173,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
             startSlotCall();
             httpAnswer = answer;
 
-            wait.askNode("Redis is unavailable");
+            wait.publishingFailed("Redis is unavailable");
 
             assertThat(code()).isEqualTo(ExitCode.UNAVAILABLE);
         }
@@ -183,7 +184,7 @@ final class TriggerWaitTest implements TriggerWait.Source {
         startSlotCall(/* waitsForStore= */ false);
         httpAnswer = refusedAs("unavailable", 60_000L);
 
-        wait.askNode("Redis is unavailable");
+        wait.publishingFailed("Redis is unavailable");
 
         assertThat(code()).isEqualTo(ExitCode.UNAVAILABLE);
     }
