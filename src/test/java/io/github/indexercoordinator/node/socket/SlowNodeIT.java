@@ -115,6 +115,20 @@ final class SlowNodeIT {
     }
 
     @Test
+    void runningCommandKeepsItsLeaseThroughAStallOfMoreThanATtl() throws Exception {
+        long node = site.node("web1").pid();
+        Process call = site.command("exec -q --slot once -- sh -c", "kill -STOP " + node + "; echo started; read line");
+        assertThat(call.inputReader().readLine()).isEqualTo("started");
+        assertThat(call.waitFor(35, SECONDS)).isFalse();
+
+        site.node("web1").signal("CONT");
+
+        assertThat(Exit.of(site.exec("web1", "-q once", "echo ran"))).isEqualTo(new Exit(75, "", ""));
+        call.getOutputStream().write('\n');
+        assertThat(Exit.of(call)).isEqualTo(Exit.SILENT);
+    }
+
+    @Test
     void callFailsIfItsNodeDiesWithTheGrant() throws Exception {
         network.setLatency(Duration.ofMillis(200));
         Process call = site.command("exec -q --slot=1h line0 -- echo ran");

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -325,6 +326,28 @@ final class SocketClientIT {
 
         assertThat(call.output()).doesNotContain("started").hasLineCount(1);
         assertThat(call.exitCode()).isEqualTo(exitCode);
+    }
+
+    @Test
+    @Tag("slow")
+    void callWaitsForANodeWhoseBacklogIsFull() throws Exception {
+        Files.writeString(installed("conf/coordinator.yaml"), "door.socket: " + installed("socket"));
+        UnixDomainSocketAddress address = UnixDomainSocketAddress.of(installed("socket"));
+        try (ServerSocketChannel node = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            node.bind(address, /* backlog= */ 1);
+            SocketChannel.open(address).close();
+            SocketChannel.open(address).close(); // Linux admits one connection more than the backlog.
+            Process client = start("exec -q a -- x");
+            assertThat(client.waitFor(7, TimeUnit.SECONDS)).isFalse();
+
+            node.accept().close();
+            node.accept().close();
+
+            try (SocketChannel connection = node.accept()) {
+                connection.write(UTF_8.encode("no a is held by web2\n"));
+                assertThat(client.waitFor()).isEqualTo(75);
+            }
+        }
     }
 
     private void installJavaThatPrintsItsArguments() throws IOException {
