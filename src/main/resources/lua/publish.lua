@@ -1,7 +1,10 @@
 -- Publishes an event, appends it to its stream and, if it is a skip, counts it, in one step.
--- KEYS: stream [, hash of this hour's skip counts]
--- ARGV: channel, event as JSON, most entries of the stream, ms to keep them [, the skip's counter, its job's counter]
+-- KEYS: stream [, hash of this hour's skip counts [, the job's dropped runs]]
+-- ARGV: channel, event as JSON, most entries of the stream, ms to keep them [, the skip's counter, its job's counter
+--   [, its entry in the dropped runs, and its time in ms since 1970]]
 -- include trim.lua
+-- include add-to-record.lua
+local MAX_DROPPED_RUNS = 100
 local MOST_DETAILS = 1000 -- SkipCounts has this number too.
 -- Leaves room for the counters of thousands of jobs, even after an earlier release has stored 5,000 details.
 local MOST_FIELDS = 20000
@@ -11,6 +14,8 @@ local WEEK = 7 * 24 * 3600
 redis.call('PUBLISH', ARGV[1], ARGV[2])
 
 trim(KEYS[1], ARGV[4], redis.call('XADD', KEYS[1], 'MAXLEN', '~', ARGV[3], '*', 'event', ARGV[2]))
+
+if KEYS[3] then add_to_record(KEYS[3], ARGV[8], ARGV[7], MAX_DROPPED_RUNS) end
 
 if KEYS[2] then
   local function has_room(field, most)

@@ -1,11 +1,12 @@
 -- The whole Redis side of the locks: it compares and remembers, and decides nothing.
--- KEYS: the indexer's book, its lock, the locks that are held with it, the leases; for a write then the history and, where programs have chosen a name, the
+-- KEYS: the indexer's book, its lock, the locks that are held with it, the leases; for a write then the history, the job's results and, where programs have chosen a name, the
 --   sorted set of what is held
 -- ARGV: how many locks; for a write then: the ledger as seen, the ledger to be, token, owner to be ('': nobody), ttl in ms, for how many seconds the
 --   ledger is kept; with an event then its name, whether it needs a published lock-won ('1'), channel, text, most entries of the history, ms to keep them,
---   and its run's token
+--   the run's fencing token, its entry in the results, and its owner token
 -- Answers {applied, clock in µs, ledger, owner, ms left (-1: no end), owner, ms left, ...}; a write that has taken or freed all of them: {1, clock}.
 -- include trim.lua
+-- include add-to-record.lua
 -- include tell.lua
 -- include read-ledger.lua
 -- include read-owner.lua
@@ -51,9 +52,9 @@ if #ARGV > 1 and here == ARGV[2] and (ours or ARGV[5] ~= ARGV[4]) then
       call('HDEL', leases, lock) -- another program took the lock while it was evicted
     end
   end
-  if #ARGV > 7 then tell(book, KEYS[locks + 3], ARGV[14], ARGV[8], ARGV[9], ARGV[10], ARGV[11], ARGV[12], ARGV[13]) end
+  if #ARGV > 7 then tell(book, KEYS[locks + 3], KEYS[locks + 4], ARGV[16], unpack(ARGV, 8, 15)) end
   call('EXPIRE', book, ARGV[7])
-  local all = KEYS[locks + 4]
+  local all = KEYS[locks + 5]
   if all and owner == token then
     call('ZREMRANGEBYSCORE', all, '-inf', time[1])
     for i = 1, locks do call('ZADD', all, time[1] + math.ceil(ttl / 1000), KEYS[i + 1]) end

@@ -58,6 +58,9 @@ RunEventHeader:
         `indexer` is then the first of the locks.
     locks: { type: array, items: { type: string } }
     stores: { type: array, items: { type: string } }
+    by: { type: string, description: The user who triggered the run. }
+    slot: { type: string, description: The slot of an exec --slot. }
+    fromRecord: { type: boolean, description: "Rebuilt from the job's record, with fewer details." }
 
 DecisionEventHeader:
   type: object
@@ -99,7 +102,7 @@ ReleasedEvent:
   properties:
     event: { type: string, const: released }
     outcome: { type: string, description: "succeeded, failed, timed-out, lock-lost, interrupted or deferred." }
-    detail: { type: [string, "null"] }
+    detail: { type: [string, "null"], description: "For a cancelled run, `revoked by OPERATOR`." }
     exitCode:
       type: [integer, "null"]
       format: int64
@@ -135,6 +138,8 @@ SkippedEvent:
       type: string
       description: held, duplicate, paused, disabled, draining, unavailable, given-up or not-eligible.
     intoRunMs: { type: [integer, "null"], format: int64 }
+    pausedBy: { type: string, description: "With `paused`, the operator who paused the job." }
+    pauseReason: { type: string }
     waitedMs: { type: integer, format: int64, description: "With `unavailable`, how long the trigger waited for the lock stores since it arrived." }
 
 QueuedEvent:

@@ -32,6 +32,7 @@ TriggerRequest:
   properties:
     id: { type: string, description: Overrides the query parameter. }
     source: { type: string, description: Names the caller in events. }
+    by: { type: string, description: The user to record with the run. A proxy's login and the query parameter take precedence. }
     onlyInvalid: { type: boolean, description: Rebuild only the invalid Magento indexes of the job's group. Sent by reindex. }
     calledMsAgo:
       type: integer
@@ -139,6 +140,52 @@ History:
     events: { type: array, items: { $ref: "#/components/schemas/Event" } }
     next: { type: string, description: Pass as `until` to read the next page. }
 
+RunList:
+  type: object
+  required: [complete, runs, dropped]
+  properties:
+    complete: { type: boolean, description: False if runs of the period may be missing. }
+    completeSince: { type: string, format: date-time, description: "In an incomplete answer, the time from which no run is missing, if there is one." }
+    partial: { type: string, description: Why the answer is incomplete. }
+    runs: { type: array, items: { $ref: "#/components/schemas/ListedRun" }, description: Newest first. }
+    dropped: { type: array, items: { $ref: "#/components/schemas/DroppedRun" }, description: Newest first. }
+
+ListedRun:
+  description: As a line of `runs --json`. The fields of the end are absent until it is recorded.
+  type: object
+  required: [runId, indexer, node, startedAt, repeatedBy, state, kind, scope, source, triggerId, slot, by, cancellation]
+  properties:
+    runId: { type: string }
+    indexer: { type: string }
+    node: { type: string }
+    startedAt: { type: string, format: date-time }
+    endedAt: { type: string, format: date-time }
+    outcome: { type: string, description: As in the released event. }
+    detail: { type: [string, "null"] }
+    exitCode: { type: [integer, "null"], format: int64 }
+    durationMs: { type: integer, format: int64 }
+    outputTail: { type: [string, "null"], description: Requires the token. Null once the run's events are trimmed. }
+    repeatedBy: { type: [string, "null"], description: The node that repeated the run after a takeover or handoff. }
+    state: { type: string, description: "ended, running, lost (no end was recorded) or unknown." }
+    kind: { type: string, description: "job, exec or hold." }
+    scope: { type: [string, "null"], description: As in events. }
+    source: { type: string }
+    triggerId: { type: [string, "null"], description: "The slot, for a scheduled run." }
+    slot: { type: [string, "null"], description: The slot of an exec. }
+    by: { type: [string, "null"], description: The user who triggered the run. }
+    cancellation: { type: [string, "null"], description: "Such as `cancelled by alice@web1`." }
+
+DroppedRun:
+  description: A trigger or an exec --slot that a pause has dropped.
+  type: object
+  required: [at, source, triggerId, pausedBy, pauseReason]
+  properties:
+    at: { type: string, format: date-time }
+    source: { type: string }
+    triggerId: { type: [string, "null"] }
+    pausedBy: { type: [string, "null"] }
+    pauseReason: { type: [string, "null"] }
+
 RunEvents:
   type: object
   required: [events]
@@ -222,6 +269,7 @@ JobInfo:
   properties:
     indexer: { type: string }
     reindexes: { type: array, items: { type: string } }
+    timetable: { type: [string, "null"], description: When the job runs or is expected to. Its wording can change. }
     nextScheduledAt: { type: [string, "null"], format: date-time }
     nextExpectedAt: { type: [string, "null"], format: date-time, description: The next time of expectSchedule. The status also considers expectEvery. }
     enabled: { type: boolean, description: A disabled job has no next times. }
@@ -476,6 +524,7 @@ JobOverview:
     expectSchedule: { oneOf: [{ $ref: "#/components/schemas/Schedule" }, { type: "null" }] }
     schedules: { type: array, items: { $ref: "#/components/schemas/Schedule" } }
     expectSchedules: { type: array, items: { $ref: "#/components/schemas/Schedule" } }
+    timetable: { type: [string, "null"], description: When the job runs or is expected to. Its wording can change. }
     nextScheduledAt: { type: [string, "null"], format: date-time }
     nextExpectedAt: { type: [string, "null"], format: date-time, description: The next time of expectSchedule. }
     enabled: { type: boolean, description: A disabled job has no next times. }

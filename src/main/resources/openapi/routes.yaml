@@ -28,6 +28,10 @@ paths:
           in: query
           schema: { type: boolean, const: true }
           description: Include the event that answers the trigger.
+        - name: by
+          in: query
+          schema: { type: string }
+          description: The user to record with the run, which is not verified. A proxy's login wins.
       requestBody:
         content:
           application/json: { schema: { $ref: "#/components/schemas/TriggerRequest" } }
@@ -341,6 +345,26 @@ paths:
         "503":
           $ref: "#/components/responses/Error"
           description: "No lock store responds, or none has confirmed the change. The lock may or may not be revoked."
+        default: { $ref: "#/components/responses/Error" }
+
+  /api/runs:
+    get:
+      operationId: listRuns
+      summary: List a job's runs, including its last 400 results of any age
+      parameters:
+        - name: indexer
+          in: query
+          required: true
+          schema: { type: string }
+        - $ref: "#/components/parameters/Since"
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/RunList" } }
+        "400":
+          $ref: "#/components/responses/Error"
+          description: A parameter is missing or invalid.
         default: { $ref: "#/components/responses/Error" }
 
   /api/runs/{runId}:

@@ -8,20 +8,22 @@ import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.LockKeys;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
-import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.event.RunKind;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.TimeText;
+import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.RunHistory.RecordedRun;
-import io.github.indexercoordinator.monitor.history.RunRecords;
+import io.github.indexercoordinator.monitor.history.RunList;
 import io.github.indexercoordinator.monitor.history.RunRecords.State;
 import io.github.indexercoordinator.monitor.status.TextTable;
 import io.github.indexercoordinator.monitor.status.TextTable.Cell;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -35,9 +37,9 @@ import picocli.CommandLine.Parameters;
 @Command(name = "runs", description = "Lists runs, newest first, with their node, duration and result.")
 final class RunsCommand extends Subcommand implements Callable<Integer> {
     @Parameters(
-            arity = "0..1",
+            arity = "0..*",
             paramLabel = "JOB",
-            description = "A job, or a named socket lock as app_lock:NAME. Default: all jobs.")
+            description = "Jobs, or named socket locks as app_lock:NAME. Default: all jobs.")
     private List<String> named = List.of();
 
     @Option(
@@ -64,77 +66,92 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Configuration configuration = root.configurationForStores();
-        Optional<String> job = named.stream().findFirst();
-        History.Query query =
-                new History.Query(job, Instant.now().minus(since), Limits.HISTORY_EVENTS, /* skips= */ false);
         NodeTarget target = target(node, configuration);
         try (CommandLoop loop = new CommandLoop()) {
-            RunRecords records = loop.await(() -> HistorySession.read(
-                    loop.vertx(),
-                    configuration,
-                    root.host(),
-                    target,
-                    history -> job.filter(name -> !LockKeys.isChosen(name))
-                            .<Future<?>>map(name -> HistorySession.checkJob(history, configuration, name))
-                            .orElseGet(Future::succeededFuture)
-                            .compose(known -> failed ? history.failures(query) : history.runs(query))));
-            list(records, query.since());
-            noteOmissions(records.page());
+            List<RunList> lists = loop.await(() -> HistorySession.read(
+                    loop.vertx(), configuration, root.host(), target, history -> read(history, configuration)));
+            print(json ? jsonLines(lists) : table(lists));
+            lists.stream()
+                    .flatMap(list -> list.warning(TimeText::absolute).stream())
+                    .distinct()
+                    .forEach(this::note);
             return ExitCode.DONE.value();
         }
     }
 
-    private void list(RunRecords records, Instant from) {
-        List<RecordedRun> runs = records.runs().stream()
-                .filter(run -> !run.latest().event().at().isBefore(from) || records.state(run) == State.RUNNING)
-                .filter(run -> !failed || records.unsuccessful(run))
-                .toList();
-        print(
-                json
-                        ? runs.stream()
-                                .map(run -> json(run, records.state(run)).encode())
-                                .toList()
-                        : table(runs, records));
-    }
-
-    private void noteOmissions(History.Page page) {
-        page.warning(TimeText::absolute).ifPresent(this::note);
-        if (page.next().isPresent()) {
-            note("The list is incomplete: older runs are omitted"
-                    + (failed ? "." : " after " + Limits.HISTORY_EVENTS + " events."));
+    /** Reads one list per named job, or else one list of all jobs. */
+    private Future<List<RunList>> read(FleetHistory history, Configuration configuration) {
+        Instant from = Instant.now().minus(since);
+        if (named.isEmpty()) {
+            return read(history, Optional.empty(), from).map(List::of);
         }
+        List<Future<RunList>> lists = named.stream()
+                .distinct()
+                .map(job -> check(history, configuration, job).compose(known -> read(history, Optional.of(job), from)))
+                .toList();
+        return Future.all(lists).map(all -> all.<RunList>list());
     }
 
-    private static JsonObject json(RecordedRun run, State state) {
-        JsonObject json = JsonObject.of("runId", run.id(), "indexer", run.job(), "node", run.node())
-                .put("startedAt", EventJson.timestamp(run.startedAt()));
-        run.end()
-                .ifPresent(end -> json.put("endedAt", EventJson.timestamp(end.at()))
-                        .put("outcome", end.outcome().label())
-                        .put("detail", run.lossCause().or(end::detail).orElse(null))
-                        .put("exitCode", end.exitCode().orElse(null))
-                        .put("durationMs", end.duration().toMillis())
-                        .put("outputTail", end.outputTail().orElse(null)));
-        return json.put("repeatedBy", run.repeatedBy().orElse(null))
-                .put("state", state.label())
-                .put("kind", run.kind().label())
-                .put("scope", RunKind.toJson(run.identity().source()).getValue("scope"));
+    private static Future<?> check(FleetHistory history, Configuration configuration, String job) {
+        return LockKeys.isChosen(job) ? Future.succeededFuture() : HistorySession.checkJob(history, configuration, job);
     }
 
-    private List<String> table(List<RecordedRun> runs, RunRecords records) {
-        if (runs.isEmpty()) {
+    private Future<RunList> read(FleetHistory history, Optional<String> job, Instant from) {
+        History.Query query = new History.Query(job, from, Limits.HISTORY_EVENTS, /* skips= */ false);
+        return failed ? history.failures(query) : history.list(query);
+    }
+
+    private static List<String> jsonLines(List<RunList> lists) {
+        return lists.stream()
+                .flatMap(list -> list.runs().stream())
+                .sorted(Comparator.comparing(
+                                (RunList.Entry entry) -> entry.run().startedAt())
+                        .reversed())
+                .map(entry -> entry.json().encode())
+                .toList();
+    }
+
+    private List<String> table(List<RunList> lists) {
+        List<Row> rows = new ArrayList<>();
+        for (RunList list : lists) {
+            list.runs().forEach(entry -> rows.add(row(entry.run(), entry.state())));
+            list.dropped().forEach(dropped -> rows.add(row(dropped)));
+        }
+        if (rows.isEmpty()) {
             return List.of((failed ? "No failed runs" : "No runs") + " found in the last " + TimeText.of(since) + ".");
         }
+        rows.sort(Comparator.comparing(Row::at).reversed());
         TextTable table = new TextTable(coloured());
         table.head("STARTED", "JOB", "NODE", "TOOK", "RUN", "RESULT");
-        runs.forEach(run -> table.row(
-                Cell.plain(TimeText.absolute(run.startedAt())),
-                Cell.plain(run.kind() == RunKind.DEPLOYMENT ? "(all)" : run.job()),
-                Cell.plain(run.node()),
-                Cell.plain(run.end().map(end -> TimeText.fine(end.duration())).orElse("-")),
-                Cell.plain(run.id()),
-                result(run, records.state(run))));
+        rows.forEach(row -> table.row(
+                Cell.plain(TimeText.absolute(row.at)),
+                Cell.plain(row.job),
+                Cell.plain(row.node),
+                Cell.plain(row.took),
+                Cell.plain(row.runId),
+                row.result));
         return table.lines();
+    }
+
+    private record Row(Instant at, String job, String node, String took, String runId, Cell result) {}
+
+    private static Row row(RecordedRun run, State state) {
+        Cell result = result(run, state);
+        String user =
+                run.identity().by().map(name -> " (triggered by " + name + ")").orElse("");
+        return new Row(
+                run.startedAt(),
+                run.kind() == RunKind.DEPLOYMENT ? "(all)" : run.job(),
+                run.node(),
+                run.end().map(end -> TimeText.fine(end.duration())).orElse("-"),
+                run.id(),
+                new Cell(result.text() + user, result.style()));
+    }
+
+    private static Row row(Skipped dropped) {
+        String text = "dropped: paused"
+                + dropped.pause().map(pause -> " " + pause.text()).orElse("");
+        return new Row(dropped.at(), dropped.indexerId(), "-", "-", "-", new Cell(text, Style.fg_yellow));
     }
 
     private static Cell result(RecordedRun run, State state) {

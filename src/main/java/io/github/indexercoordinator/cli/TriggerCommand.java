@@ -89,7 +89,9 @@ final class TriggerCommand extends Subcommand implements Callable<Integer> {
         TriggerRequest unchecked = request();
         Configuration configuration = root.configuration(Purpose.TRIGGER);
         rejectArguments(configuration);
-        TriggerRequest request = unchecked.of(NamedIndexers.check(indexers, configuration));
+        String user = unchecked.call().isPresent() ? "" : Operator.of(configuration);
+        TriggerRequest request =
+                unchecked.of(NamedIndexers.check(indexers, configuration)).sentBy(user);
         if (slot != null) {
             SlotWarning.about(new TriggerSlot(slot), quiet).ifPresent(this::note);
         }

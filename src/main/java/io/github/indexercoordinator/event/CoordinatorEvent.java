@@ -40,6 +40,8 @@ public sealed interface CoordinatorEvent {
      * @param source the trigger's source, or the kind of {@code exec}; see {@link RunKind}
      * @param locks the names of the run's locks, including those of groups
      * @param stores the lock stores in which the run holds its locks
+     * @param by the user who sent the trigger, such as {@code alice@web1}
+     * @param slot the slot of an {@code exec --slot}. A job run has its slot as the trigger id.
      */
     record Run(
             String runId,
@@ -48,7 +50,14 @@ public sealed interface CoordinatorEvent {
             Optional<String> triggerId,
             String source,
             List<String> locks,
-            List<String> stores) {
+            List<String> stores,
+            Optional<String> by,
+            Optional<String> slot) {
+        /** A copy for the run of an {@code exec --slot}. */
+        public Run inSlot(Optional<String> id) {
+            return new Run(runId, ownerToken, fencingToken, triggerId, source, locks, stores, by, id);
+        }
+
         /**
          * Returns the kind of work that the lock was taken for. Only job runs have a trigger id, so a run with an id is
          * a job run even if an older node recorded a different source.
@@ -95,6 +104,7 @@ public sealed interface CoordinatorEvent {
      * @param store the lock store that reported the holder
      * @param intoRun how long the holder had been running
      * @param waited how long an {@code unavailable} trigger had waited for the lock stores
+     * @param pause who paused the job, if that is why the trigger was dropped
      */
     record Skipped(
             String indexerId,
@@ -107,11 +117,25 @@ public sealed interface CoordinatorEvent {
             Optional<Duration> remaining,
             Optional<String> store,
             Optional<Duration> intoRun,
-            Optional<Duration> waited)
+            Optional<Duration> waited,
+            Optional<PausedBy> pause)
             implements OfIndexer {
         @Override
         public String name() {
             return "skipped";
+        }
+    }
+
+    /**
+     * The origin of a pause.
+     *
+     * @param operator such as {@code alice@web1}
+     * @param reason may be empty
+     */
+    record PausedBy(String operator, String reason) {
+        /** Text such as {@code by alice@web1: storage migration}. */
+        public String text() {
+            return "by " + operator + (reason.isEmpty() ? "" : ": " + reason);
         }
     }
 
@@ -153,7 +177,7 @@ public sealed interface CoordinatorEvent {
     /**
      * All processes of a run have exited, and its locks are released or left to expire.
      *
-     * @param detail why the run failed or was deferred, such as {@code needs-repair}
+     * @param detail why the run failed, was deferred or was cancelled, such as {@code needs-repair}
      * @param repaired the Magento indexers whose stale state this run has reset
      * @param duration how long the command ran
      * @param held how long the locks were held
@@ -178,6 +202,9 @@ public sealed interface CoordinatorEvent {
             boolean abandoned,
             List<String> indexes)
             implements OfIndexer {
+        /** Starts the {@code detail} of a cancelled run. The operator's name follows. */
+        public static final String REVOKED_BY = "revoked by ";
+
         public Released {
             repaired = List.copyOf(repaired);
             indexes = List.copyOf(indexes);
@@ -213,6 +240,12 @@ public sealed interface CoordinatorEvent {
                     Optional.empty(),
                     /* abandoned= */ false,
                     List.of());
+        }
+
+        /** The operator who cancelled the run, if it lost its lock that way. */
+        public Optional<String> cancelledBy() {
+            return detail.filter(text -> outcome.equals(RunOutcome.LOCK_LOST) && text.startsWith(REVOKED_BY))
+                    .map(text -> text.substring(REVOKED_BY.length()));
         }
 
         public boolean succeeded() {

@@ -92,6 +92,8 @@ public record EventJson(String node) {
                 .put("store", skipped.store().orElse(null))
                 .put("intoRunMs", millis(skipped.intoRun()));
         skipped.waited().ifPresent(waited -> json.put("waitedMs", waited.toMillis()));
+        skipped.pause()
+                .ifPresent(pause -> json.put("pausedBy", pause.operator()).put("pauseReason", pause.reason()));
         return json;
     }
 
@@ -136,7 +138,7 @@ public record EventJson(String node) {
     }
 
     private static JsonObject run(Run run) {
-        return new JsonObject()
+        JsonObject json = new JsonObject()
                 .put("runId", run.runId())
                 .put("owner", run.ownerToken())
                 .put("fence", run.fencingToken())
@@ -144,6 +146,9 @@ public record EventJson(String node) {
                 .mergeIn(RunKind.toJson(run.source()))
                 .put("locks", new JsonArray(run.locks()))
                 .put("stores", new JsonArray(run.stores()));
+        run.by().ifPresent(user -> json.put("by", user));
+        run.slot().ifPresent(slot -> json.put("slot", slot));
+        return json;
     }
 
     private static JsonObject trigger(Optional<String> triggerId, String source) {

@@ -87,7 +87,8 @@ public final class EventReader {
                 optionalDuration("remainingMs"),
                 optional("store"),
                 optionalDuration("intoRunMs"),
-                optionalDuration("waitedMs"));
+                optionalDuration("waitedMs"),
+                optional("pausedBy").map(operator -> new CoordinatorEvent.PausedBy(operator, text("pauseReason"))));
     }
 
     private Queued queued(String job, Instant at) {
@@ -141,7 +142,9 @@ public final class EventReader {
                 optional("triggerId"),
                 RunKind.sourceIn(json),
                 texts("locks"),
-                texts("stores"));
+                texts("stores"),
+                optional("by"),
+                optional("slot"));
     }
 
     private Optional<PreviousRun> previous() {

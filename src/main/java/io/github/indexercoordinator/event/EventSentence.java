@@ -40,6 +40,7 @@ final class EventSentence {
                             .filter(holder -> skip.reason() == SkipReason.HELD)
                             .map(holder -> " by " + holder)
                             .orElse("")
+                    + skip.pause().map(pause -> " " + pause.text()).orElse("")
                     + skip.triggerId().map(id -> " (trigger " + id + ")").orElse("");
         } else if (event instanceof Queued queued) {
             return "queued: " + queued.explanation()
@@ -61,7 +62,7 @@ final class EventSentence {
     private static String ended(Released end, Optional<Throwable> failure) {
         Optional<String> reason = failure.map(thrown ->
                         ShortOutput.line(thrown.toString().lines().findFirst().orElse(""), MAX_ERROR_LENGTH))
-                .or(end::detail)
+                .or(() -> RunText.detail(end))
                 .or(() -> end.exitCode()
                         .filter(code -> end.outcome().equals(RunOutcome.FAILED))
                         .map(code -> "exit code " + code));
@@ -74,6 +75,7 @@ final class EventSentence {
 
     private static String of(Run run) {
         return " (run " + run.runId()
-                + run.triggerId().map(id -> ", trigger " + id).orElse("") + ")";
+                + run.triggerId().map(id -> ", trigger " + id).orElse("")
+                + run.by().map(user -> ", by " + user).orElse("") + ")";
     }
 }

@@ -28,9 +28,17 @@ public final class RunText {
      */
     public static String outcome(Released end) {
         RunKind kind = end.run().kind();
+        String outcome = end.cancelledBy()
+                .map(operator -> RunOutcome.REVOKED.text() + " by " + operator)
+                .orElse(end.outcome().label());
         if (kind == RunKind.HOLD) {
-            return end.succeeded() ? "unlocked" : end.outcome().label();
+            return end.succeeded() ? "unlocked" : outcome;
         }
-        return kind.countsAsResult() ? end.outcome().label() : kind.description() + " " + end.outcome();
+        return kind.countsAsResult() ? outcome : kind.description() + " " + outcome;
+    }
+
+    /** The run's detail, unless {@link #outcome} already includes it. */
+    public static Optional<String> detail(Released end) {
+        return end.detail().filter(detail -> end.cancelledBy().isEmpty());
     }
 }

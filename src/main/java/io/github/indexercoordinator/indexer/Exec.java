@@ -87,6 +87,11 @@ public final class Exec {
             this(target, waitTimeout, outageTimeout, info, resumes, Optional.empty());
         }
 
+        /** The id of the slot of an {@code exec --slot}. A resumed call no longer knows it. */
+        Optional<String> slotId() {
+            return slot.map(called -> called.call().slotId()).filter(id -> !id.isEmpty());
+        }
+
         /**
          * Creates the request for one attempt of an {@code exec --slot}. The attempt does not wait for the locks,
          * because many calls can pile up. Each caller repeats its request instead, and holds no connection in between.
@@ -124,6 +129,9 @@ public final class Exec {
 
         /** Reports the run's {@code lock-won} or {@code released} event, whether or not a lock store publishes it. */
         default void onRunEvent(CoordinatorEvent event) {}
+
+        /** Reports that a pause has dropped an {@code exec --slot}. No lock store publishes this event. */
+        default void dropped(CoordinatorEvent.Skipped event) {}
 
         /** Reports the current holders after each refused attempt, if the wait continues. */
         default void waiting(List<Holder> holders) {}
@@ -235,7 +243,7 @@ public final class Exec {
         List<String> locks = order.target().locks();
         LockTarget.LeaseTerms terms = order.target().terms();
         events = new RunEvents(
-                order.target().named(), terms.ttl(), new EventJson(order.info().node()), wallClock);
+                order.target().named(), terms.ttl(), new EventJson(order.info().node()), wallClock, order.slotId());
         // An exec also waits for the deployment lock, because a deployment does not hold the locks of jobs that were
         // added after it started.
         boolean yields = !order.resumes()
@@ -260,10 +268,18 @@ public final class Exec {
     public Future<Result> run() {
         return acquisition
                 .start()
-                .compose(grant ->
-                        grant.map(this::execute).orElseGet(() -> Future.succeededFuture(acquisition.refusal())))
+                .compose(grant -> grant.map(this::execute).orElseGet(this::refused))
                 .recover(cause -> fail(cause).transform(handled -> Future.failedFuture(cause)))
                 .eventually(acquisition::endReservation);
+    }
+
+    private Future<Result> refused() {
+        Result refusal = acquisition.refusal();
+        if (refusal instanceof Result.SlotRefused refused && refused.kind() == Decision.Kind.PAUSED) {
+            workload.dropped(events.dropped(
+                    order.slotId(), RunKind.EXEC.source(), memory.ledger().pause()));
+        }
+        return Future.succeededFuture(refusal);
     }
 
     private Future<Result> execute(Grant grant) {
@@ -479,7 +495,16 @@ public final class Exec {
                     .filter(output -> !outcome.succeeded())
                     .map(ExecOutput::eventTail)
                     .filter(text -> !text.isEmpty());
-            return events.released(ended, work.stores(), outcome, exit, worked, worked, tail, work.killedChildren());
+            return events.released(
+                    ended,
+                    memory.ledger().last(),
+                    work.stores(),
+                    outcome,
+                    exit,
+                    worked,
+                    worked,
+                    tail,
+                    work.killedChildren());
         }
 
         private UnaryOperator<Ledger> withCapturedFailure(UnaryOperator<Ledger> change, LastRun ended) {

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.trigger.ScheduledSlot;
@@ -95,7 +96,13 @@ final class PendingTriggers {
         Optional<Duration> slotAt =
                 trigger.slot().map(slot -> now.plus(BootClock.STEP).minus(age));
         TriggerRequest request = new TriggerRequest(
-                trigger.id(), trigger.source(), receivedAt, trigger.followUp(), slotAt, trigger.isSlotCall());
+                trigger.id(),
+                trigger.source(),
+                receivedAt,
+                trigger.followUp(),
+                slotAt,
+                trigger.isSlotCall(),
+                trigger.by());
         Consumer<JsonObject> safeReply = decision -> {
             try {
                 reply.accept(decision);
@@ -225,9 +232,9 @@ final class PendingTriggers {
             if (i == newest) {
                 answered.get(i).reply().accept(replies.won(lockWon));
             } else if (kinds.get(i) == Kind.GRANTED) {
-                skip(answered.get(i), Kind.COVERED, Optional.of(run));
+                skip(answered.get(i), Kind.COVERED, Optional.of(run), answer);
             } else {
-                skip(answered.get(i), kinds.get(i), Optional.empty());
+                skip(answered.get(i), kinds.get(i), Optional.empty(), answer);
             }
         }
     }
@@ -246,13 +253,14 @@ final class PendingTriggers {
                         .accept(replies.queued(
                                 next.trigger(), reason, answer.ledger().fenceForAllTriggers(), holder));
             } else {
-                skip(next, kinds.get(i), holder);
+                skip(next, kinds.get(i), holder, answer);
             }
         }
     }
 
-    private void skip(Pending next, Kind decision, Optional<Holder> holder) {
-        next.reply().accept(replies.skipped(next.trigger(), next.request(), decision, holder));
+    private void skip(Pending next, Kind decision, Optional<Holder> holder, Answer answer) {
+        Pause pause = answer.ledger().pause();
+        next.reply().accept(replies.skipped(next.trigger(), next.request(), decision, holder, pause));
     }
 
     /** Skips the triggers that have waited too long for the lock stores. The others take part in the next race. */

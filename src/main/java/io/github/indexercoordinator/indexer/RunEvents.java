@@ -11,6 +11,7 @@ import io.github.indexercoordinator.lock.Lease;
 import io.github.indexercoordinator.lock.LockStore.LockEvent;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.LockTerms;
+import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +28,7 @@ public final class RunEvents implements LockTerms.EventFactory {
     private final Duration ttl;
     private final EventJson json;
     private final InstantSource wallClock;
+    private final Optional<String> slot;
 
     /**
      * Creates the factory for one job.
@@ -34,6 +36,12 @@ public final class RunEvents implements LockTerms.EventFactory {
      * @param locks the locks that each run holds, starting with the job's own lock
      */
     public RunEvents(List<String> locks, Duration ttl, EventJson json, InstantSource wallClock) {
+        this(locks, ttl, json, wallClock, Optional.empty());
+    }
+
+    /** @param slot the slot of an {@code exec --slot} */
+    RunEvents(List<String> locks, Duration ttl, EventJson json, InstantSource wallClock, Optional<String> slot) {
+        this.slot = slot;
         this.indexer = locks.get(0);
         this.locks = List.copyOf(locks);
         this.ttl = ttl;
@@ -47,17 +55,34 @@ public final class RunEvents implements LockTerms.EventFactory {
      * @param stores the names of the lock stores that hold the lock
      */
     public CoordinatorEvent started(LastRun run, List<String> stores) {
-        return run.startEvent(now(), ttl, locks, stores);
+        CoordinatorEvent.LockWon won = run.startEvent(now(), ttl, locks, stores);
+        return new CoordinatorEvent.LockWon(
+                indexer, won.at(), won.run().inSlot(slot), won.reason(), ttl, won.previous());
+    }
+
+    /** Creates the {@code released} event of a run that was not cancelled. */
+    public CoordinatorEvent.Released released(
+            LastRun run,
+            List<String> stores,
+            RunOutcome outcome,
+            Optional<RunResult> result,
+            Duration worked,
+            Duration held,
+            Optional<String> outputTail,
+            boolean killedChildren) {
+        return released(run, run, stores, outcome, result, worked, held, outputTail, killedChildren);
     }
 
     /**
      * Creates the {@code released} event of a run.
      *
+     * @param newest the job's newest known run, which shows whether an operator has cancelled this one
      * @param worked how long the run's commands ran
      * @param held how long the lock was held
      */
-    public CoordinatorEvent.Released released(
+    CoordinatorEvent.Released released(
             LastRun run,
+            LastRun newest,
             List<String> stores,
             RunOutcome outcome,
             Optional<RunResult> result,
@@ -68,11 +93,9 @@ public final class RunEvents implements LockTerms.EventFactory {
         return new CoordinatorEvent.Released(
                 indexer,
                 now(),
-                run.identity(locks, stores),
+                run.identity(locks, stores).inSlot(slot),
                 outcome.neverStarted() ? RunOutcome.INTERRUPTED : outcome,
-                outcome.equals(RunOutcome.FAILED) || outcome.deferred()
-                        ? result.flatMap(RunResult::detail)
-                        : Optional.empty(),
+                detail(outcome, result, newest.revokerOf(run)),
                 result.map(RunResult::repaired).orElse(List.of()),
                 result.map(RunResult::exitCode),
                 worked,
@@ -82,6 +105,14 @@ public final class RunEvents implements LockTerms.EventFactory {
                 Optional.empty(),
                 /* abandoned= */ false,
                 List.of());
+    }
+
+    private static Optional<String> detail(RunOutcome outcome, Optional<RunResult> result, Optional<String> revoker) {
+        if (outcome.equals(RunOutcome.FAILED) || outcome.deferred()) {
+            return result.flatMap(RunResult::detail);
+        }
+        return revoker.filter(name -> outcome.equals(RunOutcome.LOCK_LOST))
+                .map(name -> CoordinatorEvent.Released.REVOKED_BY + name);
     }
 
     CoordinatorEvent renewed(LastRun run, List<String> stores, Duration left) {
@@ -104,7 +135,26 @@ public final class RunEvents implements LockTerms.EventFactory {
                 holder.flatMap(Holder::expiresIn),
                 holder.map(Holder::store),
                 holder.flatMap(Holder::runningFor),
-                waited);
+                waited,
+                Optional.empty());
+    }
+
+    /** Creates the event for a trigger, or a call of {@code exec --slot}, that a pause has dropped. */
+    CoordinatorEvent.Skipped dropped(Optional<String> id, String source, Pause pause) {
+        return new CoordinatorEvent.Skipped(
+                indexer,
+                now(),
+                id,
+                source,
+                SkipReason.PAUSED,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new CoordinatorEvent.PausedBy(pause.by(), pause.reason()))
+                        .filter(origin -> !origin.operator().isEmpty()));
     }
 
     /** @param since the trigger stays pending until a run with at least this fencing token has completed */

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.event.QueueReason;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.Holder;
+import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.json.JsonObject;
@@ -50,8 +51,13 @@ final class TriggerReplies {
     /**
      * Returns the reply for a skipped trigger. A trigger that arrived during a run is reported as {@code held}, not as
      * {@code duplicate}, even if that run ended before the trigger was decided.
+     *
+     * @param pause the job's latest pause
      */
-    JsonObject skipped(Trigger trigger, TriggerRequest request, Kind decision, Optional<Holder> holder) {
+    JsonObject skipped(Trigger trigger, TriggerRequest request, Kind decision, Optional<Holder> holder, Pause pause) {
+        if (decision == Kind.PAUSED) {
+            return report(trigger, events.get().dropped(trigger.id(), trigger.source(), pause));
+        }
         if (decision == Kind.SETTLED) {
             Optional<Holder> earlier = coveredBy.apply(request);
             if (earlier.isPresent()) {
@@ -82,7 +88,10 @@ final class TriggerReplies {
     }
 
     private JsonObject skip(Trigger trigger, SkipReason reason, Optional<Holder> holder, Optional<Duration> waited) {
-        CoordinatorEvent skipped = events.get().skipped(trigger, reason, holder, waited);
+        return report(trigger, events.get().skipped(trigger, reason, holder, waited));
+    }
+
+    private JsonObject report(Trigger trigger, CoordinatorEvent skipped) {
         if (trigger.followUp().isPresent()) {
             // The skip of a retry, catch-up or dependent run is not published, because no run is lost: either the same
             // trigger from another node was accepted, or the trigger is sent again.

@@ -481,9 +481,7 @@ public final class Decision {
     private static Ledger.Request queuedRequest(Ledger ledger) {
         Ledger.Request queued = ledger.nextTrigger();
         long want = ledger.triggerIds().getOrDefault(TriggerRequest.key(queued.triggerId()), Long.MAX_VALUE);
-        return want <= ledger.settledFence() && Retry.accepted(ledger).isEmpty()
-                ? new Ledger.Request("", queued.source(), queued.atMillis())
-                : queued;
+        return want <= ledger.settledFence() && Retry.accepted(ledger).isEmpty() ? queued.withoutId() : queued;
     }
 
     /**

@@ -75,9 +75,7 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
         boolean isServed = want <= ledger.settledFence()
                 || (want <= ledger.fence() && ledger.hasPendingRun() && !ledger.hasQueuedTrigger());
         Request newest = deferred.newest;
-        Request by = unknown.containsKey(TriggerRequest.key(newest.triggerId()))
-                ? newest
-                : new Request("", newest.source(), newest.atMillis());
+        Request by = unknown.containsKey(TriggerRequest.key(newest.triggerId())) ? newest : newest.withoutId();
         return isServed ? next : queue(next, want, by);
     }
 
@@ -138,7 +136,9 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
                         "source",
                         newest.source(),
                         "at",
-                        newest.atMillis());
+                        newest.atMillis(),
+                        "by",
+                        newest.by());
     }
 
     private static DeferredTriggers fromJson(JsonObject json) {
@@ -148,6 +148,11 @@ record DeferredTriggers(Map<String, Long> wants, Request newest) {
                 .sorted(Comparator.comparing(ids::getLong))
                 .forEach(key -> wants.put(key, ids.getLong(key)));
         return new DeferredTriggers(
-                wants, new Request(json.getString("id", ""), json.getString("source", ""), json.getLong("at", 0L)));
+                wants,
+                new Request(
+                        json.getString("id", ""),
+                        json.getString("source", ""),
+                        json.getLong("at", 0L),
+                        json.getString("by", "")));
     }
 }

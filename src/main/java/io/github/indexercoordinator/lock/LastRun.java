@@ -56,7 +56,15 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
     /** The fields that every event of this run has. */
     public CoordinatorEvent.Run identity(List<String> locks, List<String> stores) {
         return new CoordinatorEvent.Run(
-                id(), ownerToken, fence, present(info.triggerId()), info.source(), locks, stores);
+                id(),
+                ownerToken,
+                fence,
+                present(info.triggerId()),
+                info.source(),
+                locks,
+                stores,
+                present(info.by()),
+                Optional.empty());
     }
 
     private static Optional<String> present(String text) {
@@ -114,6 +122,12 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
 
     LastRun givenUp(long atMillis) {
         return ended(RunOutcome.GIVEN_UP, info.detail(), atMillis);
+    }
+
+    /** If this entry records the revocation of the given run, returns the operator's name. */
+    public Optional<String> revokerOf(LastRun run) {
+        boolean revoked = fence == run.fence + 1 && info.outcome().equals(RunOutcome.REVOKED);
+        return revoked ? present(info.detail()) : Optional.empty();
     }
 
     LastRun revoked(String by, long atMillis) {

@@ -50,9 +50,18 @@ public record Ledger(
      * @param triggerId empty if it has none
      * @param source its sender; empty if unknown
      * @param atMillis since 1970, by a store's clock; 0 if unknown
+     * @param by the user who sent it; empty if unknown
      */
-    public record Request(String triggerId, String source, long atMillis) {
+    public record Request(String triggerId, String source, long atMillis, String by) {
         static final Request NONE = new Request("", "", 0);
+
+        public Request(String triggerId, String source, long atMillis) {
+            this(triggerId, source, atMillis, "");
+        }
+
+        Request withoutId() {
+            return new Request("", source, atMillis, by);
+        }
     }
 
     /** Whether a trigger waits for a run to complete. That run may be in progress. */

@@ -70,6 +70,7 @@ final class LedgerText {
         put(json, "node", info.node());
         put(json, "trigger", info.triggerId());
         put(json, "source", cut(info.source(), LONGEST_SOURCE));
+        put(json, "by", cut(info.by(), LONGEST_SOURCE));
         if (info.reason() != Reason.TRIGGER && !unknown.containsKey("reason")) {
             put(json, "reason", info.reason().name().toLowerCase(Locale.ROOT));
         }
@@ -93,6 +94,7 @@ final class LedgerText {
         put(json, "trigger", request.triggerId());
         put(json, "source", cut(request.source(), LONGEST_SOURCE));
         put(json, "at", request.atMillis());
+        put(json, "by", cut(request.by(), LONGEST_SOURCE));
         return withUnknown(json, unknown);
     }
 
@@ -162,7 +164,7 @@ final class LedgerText {
                 new LastRun(json.number("fence"), json.text("run"), json.count("tries"), readInfo(last)),
                 json.number("wanted"),
                 json.number("settled"),
-                new Request(next.text("trigger"), next.text("source"), next.number("at")),
+                new Request(next.text("trigger"), next.text("source"), next.number("at"), next.text("by")),
                 new Pause(
                         json.number("pause"),
                         json.number("pausedUntil"),
@@ -201,6 +203,7 @@ final class LedgerText {
                 json.text("node"),
                 json.text("trigger"),
                 json.text("source"),
+                json.text("by"),
                 readReason(json),
                 json.count("attempt"),
                 json.text("previousRun"),

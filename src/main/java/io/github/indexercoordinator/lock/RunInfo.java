@@ -10,6 +10,7 @@ import io.github.indexercoordinator.event.TriggerOrigin;
  *
  * @param triggerId the id of the newest trigger that the run serves
  * @param source that trigger's sender
+ * @param by the user who sent that trigger
  * @param attempt starts at 1, and counts retries and repeats after an interruption
  * @param previousRun the id of the interrupted run that this one repeats
  * @param previousNode that run's node
@@ -23,6 +24,7 @@ public record RunInfo(
         String node,
         String triggerId,
         String source,
+        String by,
         Reason reason,
         int attempt,
         String previousRun,
@@ -34,7 +36,7 @@ public record RunInfo(
         Failures failures) {
 
     public static final RunInfo NONE =
-            new RunInfo("", "", "", Reason.TRIGGER, 0, "", "", 0, RunOutcome.NONE, "", 0, Failures.NONE);
+            new RunInfo("", "", "", "", Reason.TRIGGER, 0, "", "", 0, RunOutcome.NONE, "", 0, Failures.NONE);
 
     /**
      * A series of consecutive failures.
@@ -78,11 +80,12 @@ public record RunInfo(
         QUEUED
     }
 
-    static RunInfo started(String node, Ledger.Request by, Reason reason, long clockMicros) {
+    static RunInfo started(String node, Ledger.Request trigger, Reason reason, long clockMicros) {
         return new RunInfo(
                 node,
-                by.triggerId(),
-                RunKind.jobSource(by.source()),
+                trigger.triggerId(),
+                RunKind.jobSource(trigger.source()),
+                trigger.by(),
                 reason,
                 1,
                 "",
@@ -95,11 +98,12 @@ public record RunInfo(
     }
 
     /** The run that repeats this one after a takeover or handoff. */
-    RunInfo repeatedBy(String other, Ledger.Request by, LastRun run, long clockMicros) {
+    RunInfo repeatedBy(String other, Ledger.Request trigger, LastRun run, long clockMicros) {
         return new RunInfo(
                 other,
-                by.triggerId(),
-                RunKind.jobSource(by.source()),
+                trigger.triggerId(),
+                RunKind.jobSource(trigger.source()),
+                trigger.by(),
                 run.tries() > 0 ? Reason.TAKEOVER : Reason.HANDOFF,
                 attempt + 1,
                 run.id(),
@@ -119,7 +123,7 @@ public record RunInfo(
     /** An {@code exec} of one job, of several, or of all. */
     public static RunInfo exec(String node, RunKind kind) {
         return new RunInfo(
-                node, "", kind.source(), Reason.TRIGGER, 1, "", "", 0, RunOutcome.NONE, "", 0, Failures.NONE);
+                node, "", kind.source(), "", Reason.TRIGGER, 1, "", "", 0, RunOutcome.NONE, "", 0, Failures.NONE);
     }
 
     /** A lock that a program takes through the local socket. */
@@ -128,6 +132,7 @@ public record RunInfo(
                 node,
                 "",
                 RunKind.execSource(program),
+                "",
                 Reason.TRIGGER,
                 1,
                 "",
@@ -173,7 +178,7 @@ public record RunInfo(
 
     /** The trigger that this run serves. */
     Ledger.Request request() {
-        return new Ledger.Request(triggerId, source, startedAtMillis);
+        return new Ledger.Request(triggerId, source, startedAtMillis, by);
     }
 
     RunInfo ended(RunOutcome how, String why, long atMillis, String runId) {
@@ -200,6 +205,7 @@ public record RunInfo(
                 node,
                 triggerId,
                 source,
+                by,
                 reason,
                 number,
                 previousRun,
@@ -227,6 +233,6 @@ public record RunInfo(
 
     private RunInfo with(long start, RunOutcome how, String why, long end, Failures failed) {
         return new RunInfo(
-                node, triggerId, source, reason, attempt, previousRun, previousNode, start, how, why, end, failed);
+                node, triggerId, source, by, reason, attempt, previousRun, previousNode, start, how, why, end, failed);
     }
 }

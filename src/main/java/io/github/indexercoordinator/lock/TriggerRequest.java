@@ -15,6 +15,7 @@ import java.util.Optional;
  *     {@code trigger --slot}. The source cannot identify a slot, because any sender can choose its source.
  * @param isCall whether the slot comes from {@code trigger --slot}, whose caller repeats the request until it is
  *     decided
+ * @param by the user who sent it; empty if unknown
  */
 public record TriggerRequest(
         Optional<String> id,
@@ -22,7 +23,8 @@ public record TriggerRequest(
         Duration receivedAt,
         Optional<FollowUp> followUp,
         Optional<Duration> slotAt,
-        boolean isCall) {
+        boolean isCall,
+        String by) {
     /** How long a trigger waits for the lock stores. A slot may wait longer, and then becomes a {@link LateSlot}. */
     public static final Duration STORE_WAIT = Duration.ofSeconds(2);
 
@@ -38,7 +40,7 @@ public record TriggerRequest(
             Duration receivedAt,
             Optional<FollowUp> followUp,
             Optional<Duration> slotAt) {
-        this(id, source, receivedAt, followUp, slotAt, /* isCall= */ false);
+        this(id, source, receivedAt, followUp, slotAt, /* isCall= */ false, /* by= */ "");
     }
 
     /** The key of a trigger id in a ledger: the first 16 hex digits of its SHA-256. */
@@ -56,6 +58,6 @@ public record TriggerRequest(
     }
 
     Ledger.Request request(long clock) {
-        return new Ledger.Request(id.orElse(""), source, clock / 1000);
+        return new Ledger.Request(id.orElse(""), source, clock / 1000, by);
     }
 }

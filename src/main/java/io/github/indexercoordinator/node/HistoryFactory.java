@@ -60,7 +60,8 @@ public record HistoryFactory(Vertx vertx, Configuration configuration, StoreConn
                 .<History>map(link -> new RedisHistory(
                         request -> beforeRead.apply(link).compose(ready -> link.send(request)),
                         redis.eventNames(),
-                        configuration.history()))
+                        configuration.history(),
+                        Optional.of(redis.keys())))
                 .toList();
         Optional<History> relay =
                 redis.any().map(configured -> new OutputRelay(vertx, redis.all(), redis.eventNames(), relayTimeout));

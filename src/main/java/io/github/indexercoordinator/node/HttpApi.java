@@ -92,7 +92,7 @@ final class HttpApi {
                                 wallClock),
                         new MetricsRoutes(vertx, () -> NodeRegistry.scrape(host.metrics())),
                         new EventRoutes(vertx, configuration.node(), history.recent(), history.journal()),
-                        new RunRoutes(history.fleet()),
+                        new RunRoutes(history.fleet(), wallClock),
                         new OpenApiRoutes(Version.current()),
                         new HealthRoutes(node.readiness)));
     }

@@ -3,6 +3,8 @@ package io.github.indexercoordinator.store;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.ConfigurationException;
 import io.github.indexercoordinator.config.RedisSettings;
+import io.github.indexercoordinator.event.CoordinatorEvent;
+import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.lock.LockStore;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.store.link.HealthCheck;
@@ -21,6 +23,7 @@ import io.github.indexercoordinator.store.redis.DatabaseTag;
 import io.github.indexercoordinator.store.redis.EventNames;
 import io.github.indexercoordinator.store.redis.RedisKeys;
 import io.github.indexercoordinator.store.redis.RedisLockStore;
+import io.github.indexercoordinator.store.redis.RedisPublisher;
 import io.github.indexercoordinator.store.redis.RereadNotice;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -199,6 +202,26 @@ public final class RedisConnections {
                         .otherwiseEmpty()
                         .<Void>mapEmpty())
                 .orElseGet(Future::succeededFuture);
+    }
+
+    /** Publishes an event without retrying, for a caller that has no {@link RedisPublisher}. Never fails. */
+    public Future<?> publishOnce(CoordinatorEvent event) {
+        Configuration.HistorySettings retention = configuration.history();
+        List<Future<?>> sent = new ArrayList<>();
+        for (RedisLink link : all().stream().filter(RedisLink::isUp).toList()) {
+            RedisPublisher publisher = new RedisPublisher(
+                    link::run,
+                    eventNames(),
+                    new EventJson(configuration.node()),
+                    retention.maxLength(),
+                    retention.keep(),
+                    keys()::ledger,
+                    retry -> {},
+                    () -> {});
+            publisher.publish(event, /* publishedByStore= */ false);
+            sent.add(publisher.close());
+        }
+        return Future.join(sent);
     }
 
     /** Calls {@link ServerRun#countEarlierStart} for each server. */

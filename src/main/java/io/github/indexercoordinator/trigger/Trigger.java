@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param followUp present for a retry, a catch-up or a dependent run, which nodes derive from stored state
  * @param slot present if the trigger comes from the job's schedule or from {@code trigger --slot}, and can therefore
  *     wait through a store outage
+ * @param by the user who sent it, such as {@code alice@web1}; empty if unknown
  */
 public record Trigger(
         String job,
@@ -25,7 +26,8 @@ public record Trigger(
         String source,
         boolean broadcast,
         Optional<FollowUp> followUp,
-        Optional<ScheduledSlot> slot) {
+        Optional<ScheduledSlot> slot,
+        String by) {
     public Trigger {
         source = RunKind.jobSource(source);
     }
@@ -40,7 +42,7 @@ public record Trigger(
     }
 
     public Trigger(String job, Optional<String> id, String source, boolean broadcast, Optional<FollowUp> followUp) {
-        this(job, id, source, broadcast, followUp, Optional.empty());
+        this(job, id, source, broadcast, followUp, Optional.empty(), "");
     }
 
     /** Creates the trigger for a slot of the job's schedule. Every node creates it with the same id. */
@@ -51,7 +53,8 @@ public record Trigger(
                 SchedulePoller.SOURCE,
                 /* broadcast= */ true,
                 Optional.empty(),
-                Optional.of(slot));
+                Optional.of(slot),
+                "");
     }
 
     /** Creates a trigger that this node sends to itself. The origin determines how the run is handled. */
@@ -81,7 +84,8 @@ public record Trigger(
                                 json.getString("source"),
                                 position,
                                 json.getString("sequence", json.getString("source")))),
-                Optional.ofNullable(json.getJsonObject("scheduledSlot")).map(ScheduledSlot::fromJson));
+                Optional.ofNullable(json.getJsonObject("scheduledSlot")).map(ScheduledSlot::fromJson),
+                json.getString("by", ""));
     }
 
     /** The trigger as a message between verticles. */
@@ -90,6 +94,9 @@ public record Trigger(
                 new JsonObject().put("indexer", job).put("id", id.orElse(null)).put("source", source);
         followUp.ifPresent(derived -> json.put("followUp", derived.position()).put("sequence", derived.sequence()));
         slot.ifPresent(scheduled -> json.put("scheduledSlot", scheduled.toJson()));
+        if (!by.isEmpty()) {
+            json.put("by", by);
+        }
         return broadcast ? json.put("broadcast", true) : json;
     }
 
@@ -99,10 +106,14 @@ public record Trigger(
     }
 
     Trigger withSlot(Optional<ScheduledSlot> changed) {
-        return new Trigger(job, id, source, broadcast, followUp, changed);
+        return new Trigger(job, id, source, broadcast, followUp, changed, by);
+    }
+
+    Trigger sentBy(String user) {
+        return new Trigger(job, id, source, broadcast, followUp, slot, user);
     }
 
     Trigger asBroadcast() {
-        return new Trigger(job, id, source, /* broadcast= */ true, Optional.empty(), slot);
+        return new Trigger(job, id, source, /* broadcast= */ true, Optional.empty(), slot, by);
     }
 }

@@ -36,6 +36,9 @@ public final class TriggerParser {
      */
     public static final String CALLED_MS_AGO = "calledMsAgo";
 
+    /** The JSON field that names the user who sends a trigger. */
+    public static final String BY = "by";
+
     private static final Duration OLDEST_CALL = Duration.ofDays(1);
     private static final Pattern SEPARATORS = Pattern.compile("[,\\s]+");
     /** A trigger id has 1 to 128 printable ASCII characters. */
@@ -105,8 +108,16 @@ public final class TriggerParser {
                 message.getValue("indexer"),
                 Optional.ofNullable((String) id),
                 onlyInvalid ? TriggerOrigin.REINDEX_REQUIRED.source() : stored);
+        if (message.getValue(BY) instanceof String user) {
+            parsed = sentBy(parsed, PrintableText.excerpt(user));
+        }
         Object age = message.getValue(CALLED_MS_AGO);
         return age == null ? parsed : asSlotCalls(parsed, age);
+    }
+
+    private static ParsedTriggers sentBy(ParsedTriggers parsed, String user) {
+        return new ParsedTriggers(
+                parsed.triggers().stream().map(trigger -> trigger.sentBy(user)).toList(), parsed.rejections());
     }
 
     private ParsedTriggers asSlotCalls(ParsedTriggers parsed, Object age) {

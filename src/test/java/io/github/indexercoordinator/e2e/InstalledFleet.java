@@ -143,6 +143,15 @@ final class InstalledFleet {
         }
     }
 
+    /** Starts one more node, and waits until it is ready. */
+    RealNode addNode() throws Exception {
+        String name = "web" + (nodes.size() + 1);
+        RealNode node = RealNode.start(name, folder, settings(name));
+        nodes.add(node);
+        node.awaitReady();
+        return node;
+    }
+
     void reload() throws Exception {
         for (RealNode node : nodes) {
             node.reload(folder, settings(node.name()));

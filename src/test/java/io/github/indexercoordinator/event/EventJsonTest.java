@@ -65,6 +65,7 @@ class EventJsonTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
 
         JsonObject written = json.write(nobodyKnown);

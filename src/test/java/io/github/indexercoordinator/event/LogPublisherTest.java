@@ -68,7 +68,16 @@ class LogPublisherTest {
         "exec (all jobs), locked by exec --all, exec --all succeeded"
     })
     void logDistinguishesJobRunsFromSocketLocksAndDeployments(String source, String start, String end) {
-        Run run = new Run("1", SampleEvents.TOKEN, 1, Optional.empty(), source, List.of("price"), List.of("redis"));
+        Run run = new Run(
+                "1",
+                SampleEvents.TOKEN,
+                1,
+                Optional.empty(),
+                source,
+                List.of("price"),
+                List.of("redis"),
+                Optional.empty(),
+                Optional.empty());
         Duration second = Duration.ofSeconds(1);
 
         publisher.publish(new LockWon("price", SampleEvents.AT, run, "trigger", second, Optional.empty()), false);
@@ -149,6 +158,7 @@ class LogPublisherTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
 
         assertEquals(Level.toLevel(level), log(skipped).getLevel());
@@ -175,6 +185,7 @@ class LogPublisherTest {
                 Optional.ofNullable(id),
                 "redis",
                 reason,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

@@ -27,7 +27,9 @@ public final class SampleEvents {
             Optional.of("t-1"),
             "redis",
             List.of("price", "group.catalog"),
-            List.of("redis", "mysql"));
+            List.of("redis", "mysql"),
+            Optional.empty(),
+            Optional.empty());
 
     private SampleEvents() {}
 
@@ -47,6 +49,7 @@ public final class SampleEvents {
                 Optional.of(Duration.ofMillis(41_500)),
                 Optional.of("redis"),
                 Optional.of(Duration.ofSeconds(18)),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -108,7 +108,8 @@ final class DecisionTest {
                 RECEIVED_AT,
                 Optional.empty(),
                 Optional.of(RECEIVED_AT.minusSeconds(8)),
-                false);
+                false,
+                "");
 
         for (TriggerRequest full : List.of(trigger("t"), slot, receivedAgo(Duration.ofSeconds(10)))) {
             Answer queued = decide(running, true, false, SKIP, full);

@@ -51,7 +51,15 @@ final class PastRuns implements AutoCloseable {
     static List<CoordinatorEvent> events(String node, String job, int number, Instant start) {
         String id = id(number);
         CoordinatorEvent.Run run = new CoordinatorEvent.Run(
-                id, node + ":1:" + id, number, Optional.of(id), "schedule", List.of(job), List.of("redis"));
+                id,
+                node + ":1:" + id,
+                number,
+                Optional.of(id),
+                "schedule",
+                List.of(job),
+                List.of("redis"),
+                Optional.empty(),
+                Optional.empty());
         CoordinatorEvent won = new CoordinatorEvent.LockWon(job, start, run, "trigger", DURATION, Optional.empty());
         CoordinatorEvent released = new CoordinatorEvent.Released(
                 job,

@@ -16,9 +16,15 @@ import java.util.Optional;
  * @param waitTimeout how long to wait for the runs; empty if the caller does not wait
  * @param onlyInvalid whether the runs rebuild the invalid Magento indexes of their groups, instead of their own index
  * @param call present for {@code --slot} without {@code --wait}, and for a waiting call that the launcher passes on
+ * @param by the user to record with the runs; empty for a call that cron makes
  */
 public record TriggerRequest(
-        List<String> indexers, String id, Optional<Duration> waitTimeout, boolean onlyInvalid, Optional<Call> call) {
+        List<String> indexers,
+        String id,
+        Optional<Duration> waitTimeout,
+        boolean onlyInvalid,
+        Optional<Call> call,
+        String by) {
     private static final int RANDOM_BYTES = 10;
     private static final String SOURCE = "cli";
 
@@ -39,7 +45,7 @@ public record TriggerRequest(
     }
 
     public TriggerRequest(List<String> indexers, String id, Optional<Duration> waitTimeout, boolean onlyInvalid) {
-        this(indexers, id, waitTimeout, onlyInvalid, Optional.empty());
+        this(indexers, id, waitTimeout, onlyInvalid, Optional.empty(), "");
     }
 
     public TriggerRequest(List<String> indexers, String id, Optional<Duration> waitTimeout) {
@@ -54,11 +60,15 @@ public record TriggerRequest(
     }
 
     public TriggerRequest of(List<String> checked) {
-        return new TriggerRequest(checked, id, waitTimeout, onlyInvalid, call);
+        return new TriggerRequest(checked, id, waitTimeout, onlyInvalid, call, by);
+    }
+
+    public TriggerRequest sentBy(String user) {
+        return new TriggerRequest(indexers, id, waitTimeout, onlyInvalid, call, user);
     }
 
     public TriggerRequest withCall(Call slotCall) {
-        return new TriggerRequest(indexers, id, waitTimeout, onlyInvalid, Optional.of(slotCall));
+        return new TriggerRequest(indexers, id, waitTimeout, onlyInvalid, Optional.of(slotCall), by);
     }
 
     /** Whether this process repeats the request while a node keeps the trigger waiting for a lock store. */
@@ -81,6 +91,9 @@ public record TriggerRequest(
         call.ifPresent(slotCall -> body.put(
                 TriggerParser.CALLED_MS_AGO,
                 Math.max(0, now.minus(slotCall.at()).toMillis())));
+        if (!by.isEmpty()) {
+            body.put(TriggerParser.BY, by);
+        }
         return onlyInvalid ? body.put(TriggerParser.ONLY_INVALID, true) : body;
     }
 }

@@ -83,6 +83,7 @@ public final class ExecSession implements Exec.Workload {
     private final Optional<OutputUpload> upload;
     private Optional<Released> end = Optional.empty();
     private Future<?> gapReported = Future.succeededFuture();
+    private Future<?> dropReported = Future.succeededFuture();
     private boolean outputStored;
     private @Nullable Exec exec;
     private volatile int signalled;
@@ -180,7 +181,7 @@ public final class ExecSession implements Exec.Workload {
                                 ? storeOutputLate().map(result)
                                 : Future.succeededFuture(result))
                         .recover(cause -> Future.failedFuture(failure(cause)))
-                        .eventually(() -> gapReported)
+                        .eventually(() -> Future.join(gapReported, dropReported))
                         .eventually(() -> pings.flush(PING_TIMEOUT))
                         .eventually(() -> loop.vertx().undeploy(deployment)))
                 .andThen(ended -> outageReason = outageReason())
@@ -396,6 +397,11 @@ public final class ExecSession implements Exec.Workload {
     public void eventNotPublished() {
         gapReported = gapReported.compose(
                 earlier -> new ExecLossRecord(servers.stores().records()).report());
+    }
+
+    @Override
+    public void dropped(CoordinatorEvent.Skipped event) {
+        dropReported = servers.stores().redis().publishOnce(event);
     }
 
     @Override

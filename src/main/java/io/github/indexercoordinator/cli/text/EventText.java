@@ -124,7 +124,7 @@ public final class EventText {
 
     private static String ended(String outcome, Released end) {
         return outcome
-                + end.detail().map(detail -> " (" + detail + ")").orElse("")
+                + RunText.detail(end).map(detail -> " (" + detail + ")").orElse("")
                 + (end.duration().isZero() ? "" : " after " + TimeText.fine(end.duration()))
                 + end.exitCode()
                         .filter(code -> code != 0)
@@ -186,7 +186,7 @@ public final class EventText {
     public static String reason(Released end) {
         // The output of an interrupted run does not explain the interruption.
         if (end.detail().isPresent() || !end.failed()) {
-            return end.detail().orElse("");
+            return RunText.detail(end).orElse("");
         }
         return signal(end).orElseGet(() -> ErrorLine.of(end.outputTail().orElse("")));
     }

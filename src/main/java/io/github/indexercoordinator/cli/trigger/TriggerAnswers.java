@@ -34,6 +34,7 @@ final class TriggerAnswers {
     private final Map<SkipReason, Skipped> skips = new EnumMap<>(SkipReason.class);
     private Optional<String> rejection = Optional.empty();
     private boolean confirmed;
+    private boolean accepted;
     private long expected = Long.MAX_VALUE;
 
     TriggerAnswers(String job, String triggerId) {
@@ -54,6 +55,7 @@ final class TriggerAnswers {
         }
         answered.add(published.node());
         confirmed |= TriggerDecisions.confirms(event);
+        accepted |= event instanceof LockWon || event instanceof Queued;
         if (event instanceof Skipped skipped) {
             skips.putIfAbsent(skipped.reason(), skipped);
         } else if (event instanceof TriggerRejected rejected) {
@@ -87,6 +89,11 @@ final class TriggerAnswers {
 
     boolean complete() {
         return answered.size() >= expected;
+    }
+
+    /** Whether a node knew the id already, and no node has started or queued a run for it. */
+    boolean isRepeat() {
+        return skippedAs(SkipReason.DUPLICATE) && !accepted;
     }
 
     boolean skippedAs(SkipReason reason) {

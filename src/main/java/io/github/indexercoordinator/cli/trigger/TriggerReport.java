@@ -78,6 +78,11 @@ public record TriggerReport(CommandOutput command, TriggerRequest request, boole
         });
     }
 
+    void repeated(String job, EarlierUse use) {
+        print(job + ": this id " + (use.skipped() ? "was already skipped" : "already ran") + " at "
+                + TimeText.absolute(use.at()) + "; nothing was started. For a new run, use a different id");
+    }
+
     /** Whether human-readable text is suppressed on standard output. */
     boolean silent() {
         return json || quiet;

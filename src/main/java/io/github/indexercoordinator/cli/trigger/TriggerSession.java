@@ -22,12 +22,15 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,6 +44,7 @@ public final class TriggerSession {
     private final TriggerTransport transport;
     private final Timers timers;
     private final BootClock clock;
+    private final Duration startedAt;
 
     /** For each job that cannot start before this process has exited, the lock that its caller holds. */
     private final Map<String, String> heldByCaller = new HashMap<>();
@@ -61,6 +65,7 @@ public final class TriggerSession {
         transport = new TriggerTransport(vertx, configuration, clock, request, node);
         timers = new VertxTimers(vertx);
         this.clock = clock;
+        startedAt = clock.now();
     }
 
     /**
@@ -128,6 +133,7 @@ public final class TriggerSession {
     private void prepareWait(String job) {
         TriggerRequest own = heldByCaller.containsKey(job)
                 ? new TriggerRequest(request.indexers(), request.id(), Optional.empty(), request.onlyInvalid())
+                        .sentBy(request.by())
                 : request;
         waits.put(job, new TriggerWait(job, own, new JobSource(job), timers, clock, report::event));
     }
@@ -186,14 +192,38 @@ public final class TriggerSession {
         return wait.verdict()
                 .map(verdict -> unlessBlockedByCaller(job, verdict))
                 .compose(verdict -> {
-                    Future<?> explained = wait.paused() && !report.silent()
-                            ? transport.status(job).onSuccess(report::paused)
-                            : Future.succeededFuture();
-                    return explained.transform(done -> {
+                    return explain(job, wait).transform(done -> {
                         report.decided(job, verdict);
                         return Future.succeededFuture(verdict);
                     });
                 });
+    }
+
+    /** Says why the trigger has started nothing, if that is known. */
+    private Future<?> explain(String job, TriggerWait wait) {
+        if (report.silent()) {
+            return Future.succeededFuture();
+        }
+        if (wait.paused()) {
+            return transport.status(job).onSuccess(report::paused);
+        }
+        if (wait.isRepeat()) {
+            return earlierUse(job).onSuccess(use -> use.ifPresent(earlier -> report.repeated(job, earlier)));
+        }
+        return Future.succeededFuture();
+    }
+
+    /** Reads the ledger or, if this command cannot, the node's events. */
+    private Future<Optional<EarlierUse>> earlierUse(String job) {
+        Supplier<Duration> sinceCall = () -> clock.now().minus(startedAt);
+        return transport
+                .status(job)
+                .map(status -> EarlierUse.inLedger(status, request.id(), sinceCall.get()))
+                .recover(unreadable -> transport
+                        .state(job)
+                        .compose(state -> transport.history(job, state))
+                        .map(page -> EarlierUse.inEvents(
+                                page.published(), request.id(), Instant.now().minus(sinceCall.get()))));
     }
 
     /**

@@ -125,6 +125,10 @@ final class TriggerWait {
         return answers.skippedAs(SkipReason.PAUSED);
     }
 
+    boolean isRepeat() {
+        return answers.isRepeat();
+    }
+
     /** Starts waiting after Redis has delivered the trigger to this many subscribers. */
     void published(long subscribers) {
         start();

@@ -59,7 +59,7 @@ public record FleetSources(
         Configuration.HistorySettings untrimmed =
                 new Configuration.HistorySettings(names.stream(), Integer.MAX_VALUE, Duration.ofDays(36_500));
         List<History> servers = redis.values().stream()
-                .<History>map(link -> new RedisHistory(link::send, names, untrimmed))
+                .<History>map(link -> new RedisHistory(link::send, names, untrimmed, Optional.empty()))
                 .toList();
         return new FleetHistory(servers, Optional.empty(), LedgerHistory.NONE, FleetHistory.Local.NONE);
     }

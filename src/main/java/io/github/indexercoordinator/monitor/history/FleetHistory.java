@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 /**
  * Chooses and merges the sources of past events and job output for CLI commands and HTTP routes. Thread-safe.
  *
- * <p>Events come from every Redis server that responds, or else from one node. The local disk adds older runs, and the
+ * <p>Events come from every Redis server that responds, or else from one node. The jobs' records and the local disk add older runs, and the
  * ledgers add each job's last run. Output comes from the node that ran the job, or else from the last lines that the
  * stores keep of a failed run or an {@code exec --capture}.
  */
@@ -125,11 +125,34 @@ public final class FleetHistory implements History {
     /** Fails with {@link HistoryUnavailable} if no source responds. */
     @Override
     public Future<Page> read(Query query) {
+        return read(query, Instant.EPOCH).compose(page -> addRunFromRecord(query, page));
+    }
+
+    /** @param diskSince the disk adds no run from before this time to a page from Redis */
+    private Future<Page> read(Query query, Instant diskSince) {
         Query ofEach = redis.size() > 1 ? query.withLimit(query.limit() + REPLICA_OVERLAP) : query;
         return askRedis(server -> server.read(ofEach))
                 .transform(pages -> pages.succeeded()
-                        ? addFromDisk(query, PageMerger.ofReplicas(query, pages.result(), redis.size()))
+                        ? addFromDisk(query, PageMerger.ofReplicas(query, pages.result(), redis.size()), diskSince)
                         : readWithoutRedis(query, redisOutage(pages.cause())));
+    }
+
+    private Future<Page> addRunFromRecord(Query query, Page page) {
+        if (query.runId().isEmpty() || page.outage().isPresent() || has(page, "released")) {
+            return Future.succeededFuture(page);
+        }
+        return add(query, page, record(query).map(record -> Page.ofMatching(query, record.results())));
+    }
+
+    /** Never fails. The record is empty if no Redis server responds, or if the query names no job. */
+    @Override
+    public Future<JobRecord> record(Query query) {
+        if (query.indexer().isEmpty()) {
+            return Future.succeededFuture(JobRecord.NONE);
+        }
+        return askRedis(server -> server.record(query))
+                .map(records -> JobRecord.ofReplicas(records, redis.size()))
+                .otherwise(JobRecord.NONE);
     }
 
     /** Sends a request to every Redis server, and returns the successful responses. Fails if there is none. */
@@ -155,7 +178,7 @@ public final class FleetHistory implements History {
         return local.node().read(query).transform(recent -> {
             if (recent.succeeded()) {
                 Outage outage = new Outage(reason, List.of(local.contents()));
-                return addFromDisk(query, recent.result())
+                return addFromDisk(query, recent.result(), Instant.EPOCH)
                         .compose(page -> onlyNode
                                 ? completeUnlessDiskFails(query, page)
                                 : Future.succeededFuture(page.withOutage(outage)));
@@ -185,7 +208,7 @@ public final class FleetHistory implements History {
      * are added only if that page is also the first. An event has a different id in each source, so near a page
      * boundary it would be mistaken for a missed one.
      */
-    private Future<Page> addFromDisk(Query query, Page page) {
+    private Future<Page> addFromDisk(Query query, Page page, Instant since) {
         if (local.disk().isEmpty() || page.next().isPresent() || (query.runId().isPresent() && has(page, "lock-won"))) {
             return Future.succeededFuture(page);
         }
@@ -193,7 +216,7 @@ public final class FleetHistory implements History {
         Query older = page.events().isEmpty()
                 ? query
                 : query.olderThan(page.events().get(boundary).id());
-        return add(query, page, local.disk().get().read(older));
+        return add(query, page, local.disk().get().read(older.notBefore(since)));
     }
 
     private static Future<Page> add(Query query, Page page, Future<Page> more) {
@@ -224,9 +247,20 @@ public final class FleetHistory implements History {
         return withLedgers(query, () -> read(query));
     }
 
-    /** Like {@link #runs}, but successful runs do not count towards the limit, and most of them are left out. */
-    public Future<RunRecords> failures(Query query) {
-        return withLedgers(query, () -> new FailureSearch(this, query).run());
+    /** The runs of a period, as operators see them. A query for one job includes that job's record. */
+    public Future<RunList> list(Query query) {
+        return record(query).compose(record -> {
+            // Runs from before a full record would come only from this server's disk, so each server would list others.
+            Instant diskSince = record.trimmedBefore().orElse(Instant.EPOCH);
+            return withLedgers(query, () -> read(query, diskSince)).map(records -> RunList.of(records, record));
+        });
+    }
+
+    /** Like {@link #list}, but has only the unsuccessful runs. Other runs do not count towards the limit. */
+    public Future<RunList> failures(Query query) {
+        return record(query)
+                .compose(record -> withLedgers(query, () -> new FailureSearch(this, query).run())
+                        .map(records -> RunList.of(records, record).failures()));
     }
 
     private Future<RunRecords> withLedgers(Query query, Supplier<Future<Page>> events) {

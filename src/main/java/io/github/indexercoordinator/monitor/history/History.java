@@ -30,6 +30,11 @@ public interface History {
     /** The newest events that match. */
     Future<Page> read(Query query);
 
+    /** The record of the query's job, which only Redis keeps. It may omit the runs that the query does not ask for. */
+    default Future<JobRecord> record(Query query) {
+        return Future.succeededFuture(JobRecord.NONE);
+    }
+
     /**
      * The last lines of a run's output, omitting its first {@code afterLine} lines. Fails with {@link MissingOutput} if
      * the source lacks the output.
@@ -142,6 +147,10 @@ public interface History {
             return new Query(indexer, since, Optional.of(position), limit, skips, runId);
         }
 
+        Query notBefore(Instant start) {
+            return new Query(indexer, start.isAfter(since) ? start : since, before, limit, skips, runId);
+        }
+
         Query withLimit(int other) {
             return new Query(indexer, since, before, other, skips, runId);
         }
@@ -185,6 +194,15 @@ public interface History {
                     ? Optional.of(newest.get(newest.size() - 1).id())
                     : Optional.empty();
             return new Page(newest, next, query.since(), completeSince, Optional.empty());
+        }
+
+        /** The first page of those events that match. Their source assigns no ids, and claims no completeness. */
+        static Page ofMatching(Query query, List<PublishedEvent> events) {
+            List<EventEntry> matching = events.stream()
+                    .map(event -> EventEntry.atItsOwnTime(event.json()))
+                    .filter(event -> query.fits(event) && query.includes(event.id()))
+                    .toList();
+            return of(query, matching, Optional.empty());
         }
 
         /** Whether the source has every event of the requested period. Some of them may be on later pages. */

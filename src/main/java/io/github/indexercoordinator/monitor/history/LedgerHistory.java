@@ -3,7 +3,6 @@ package io.github.indexercoordinator.monitor.history;
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.Released;
-import io.github.indexercoordinator.event.EventEntry;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RunKind;
@@ -38,13 +37,7 @@ public record LedgerHistory(
     @Override
     public Future<Page> read(Query query) {
         return reader.apply(query.indexer().<Collection<String>>map(List::of).orElseGet(jobs))
-                .map(locks -> {
-                    List<EventEntry> matching = events(locks.values()).stream()
-                            .map(event -> EventEntry.atItsOwnTime(event.json()))
-                            .filter(event -> query.fits(event) && query.includes(event.id()))
-                            .toList();
-                    return Page.of(query, matching, Optional.empty());
-                });
+                .map(locks -> Page.ofMatching(query, events(locks.values())));
     }
 
     static List<PublishedEvent> events(Collection<LockStatus> locks) {

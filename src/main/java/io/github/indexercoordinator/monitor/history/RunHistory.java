@@ -98,11 +98,12 @@ public final class RunHistory {
             won.previous().ifPresent(previous -> repeaters.put(previous.runId(), published.node()));
         } else if (event instanceof Released released) {
             ends.putIfAbsent(released.run().runId(), published);
+            released.cancelledBy().ifPresent(by -> lossCauses.put(released.run().runId(), Released.REVOKED_BY + by));
         } else if (event instanceof LockLost lost) {
             lossCauses.putIfAbsent(lost.run().runId(), lost.cause());
         } else if (event instanceof LockRevoked revoked) {
             String owner = revoked.holderOwner();
-            lossCauses.put(owner.substring(owner.lastIndexOf(':') + 1), "revoked by " + revoked.by());
+            lossCauses.put(owner.substring(owner.lastIndexOf(':') + 1), Released.REVOKED_BY + revoked.by());
         }
     }
 

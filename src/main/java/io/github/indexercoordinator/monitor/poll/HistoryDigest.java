@@ -77,6 +77,7 @@ record HistoryDigest(Map<String, RunStats> runs, RefusedTriggers refused) {
                 node,
                 end.run().triggerId().orElse(""),
                 end.run().source(),
+                "",
                 RunInfo.Reason.TRIGGER,
                 1,
                 "",

@@ -23,7 +23,7 @@ import picocli.CommandLine.Help.Ansi.Style;
  * than {@link LineWrap#WIDTH}.
  *
  * @param outputs see {@link JobOutputs#of}
- * @param verbose whether leases, descriptions and differences between the stores are shown even if there are several
+ * @param verbose whether leases, descriptions, schedules and differences between the stores are shown even if there are several
  *     jobs
  */
 public record StatusText(StatusReport report, Map<String, OutputPart> outputs, boolean coloured, boolean verbose) {
@@ -43,8 +43,9 @@ public record StatusText(StatusReport report, Map<String, OutputPart> outputs, b
         lines.addAll(new JobTable(report, coloured, showsDetails()).lines());
         List<String> storeDifferences = showsDetails() ? perJob(StatusText::storeDifference) : List.of();
         List<String> descriptions = showsDetails() ? perJob(job -> job.fields().text("description")) : List.of();
+        List<String> timetables = showsDetails() ? perJob(job -> job.fields().text("timetable")) : List.of();
         for (List<String> section :
-                List.of(descriptions, perJob(StatusText::magento), programs(), storeDifferences, nodes())) {
+                List.of(descriptions, timetables, perJob(StatusText::magento), programs(), storeDifferences, nodes())) {
             if (!section.isEmpty()) {
                 lines.add("");
                 lines.addAll(section);

@@ -1,11 +1,14 @@
 package io.github.indexercoordinator.node.http;
 
+import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.event.ErrorLine;
 import io.github.indexercoordinator.event.EventEntry;
+import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.monitor.history.FleetHistory;
 import io.github.indexercoordinator.monitor.history.History;
 import io.github.indexercoordinator.monitor.history.MissingOutput;
+import io.github.indexercoordinator.monitor.history.RunList;
 import io.github.indexercoordinator.monitor.history.RunReference;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
@@ -13,26 +16,56 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The routes under {@code /api/runs/{runId}}: one run's events, the last lines of its output, and its full output. */
+/** {@code /api/runs} lists a job's runs. The routes below it return one run's events, the last lines of its output, and its full output. */
 public final class RunRoutes implements HttpRoutes {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
     private final FleetHistory history;
+    private final InstantSource clock;
     private final HistoryReadLimiter limiter = new HistoryReadLimiter();
 
-    public RunRoutes(FleetHistory history) {
+    /** @param clock supplies the current time, from which a relative {@code since} is calculated */
+    public RunRoutes(FleetHistory history, InstantSource clock) {
         this.history = history;
+        this.clock = clock;
     }
 
     @Override
     public void mount(Router router) {
+        router.get("/api/runs").handler(this::list);
         router.get("/api/runs/:runId").handler(this::events);
         router.get("/api/runs/:runId/output").handler(this::tail);
         router.get("/api/runs/:runId/full-output").handler(this::chunk);
+    }
+
+    private void list(RoutingContext request) {
+        History.Query query = new History.Query(
+                Optional.of(requiredJob(request)),
+                Parameters.since(request, clock.instant()).orElse(Instant.EPOCH),
+                Limits.HISTORY_EVENTS,
+                /* skips= */ false);
+        limiter.submit(() -> history.list(query))
+                .map(list -> json(request, list))
+                .onSuccess(request::json)
+                .onFailure(request::fail);
+    }
+
+    private static JsonObject json(RoutingContext request, RunList list) {
+        JsonObject json = new JsonObject()
+                .put("complete", list.complete())
+                .put("runs", TokenRule.visible(request, list.runs().stream().map(RunList.Entry::json)))
+                .put("dropped", list.dropped().stream().map(RunList::json).toList());
+        list.warning(EventJson::timestamp).ifPresent(warning -> {
+            json.put("partial", warning);
+            list.completeSince().ifPresent(start -> json.put("completeSince", EventJson.timestamp(start)));
+        });
+        return json;
     }
 
     private void events(RoutingContext request) {

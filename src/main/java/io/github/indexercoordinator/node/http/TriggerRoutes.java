@@ -79,6 +79,9 @@ public record TriggerRoutes(
             message.put("id", ids.isEmpty() ? newId.get() : ids.get(0));
         }
         ProxyLogin.user(request).ifPresent(user -> message.put("source", SOURCE + ":" + user));
+        ProxyLogin.user(request)
+                .or(() -> Parameters.text(request, TriggerParser.BY))
+                .ifPresent(user -> message.put(TriggerParser.BY, user));
         return message.put("indexer", request.pathParam("indexer"));
     }
 

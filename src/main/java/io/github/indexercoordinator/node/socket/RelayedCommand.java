@@ -150,6 +150,11 @@ final class RelayedCommand implements Exec.Workload {
     }
 
     @Override
+    public void dropped(CoordinatorEvent.Skipped event) {
+        onRunEvent(event);
+    }
+
+    @Override
     public void delayed(String reason) {
         toClient.accept("waiting " + messages.about(reason));
     }

@@ -47,6 +47,7 @@ public record Format1Job(long counter, Run run, long pendingFence, Request pendi
                     OwnerToken.node(owner).orElse(""),
                     trigger.triggerId(),
                     RunKind.jobSource(trigger.source()),
+                    "",
                     RunInfo.Reason.TRIGGER,
                     attempt,
                     "",

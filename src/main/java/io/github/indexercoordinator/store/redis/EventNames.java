@@ -44,6 +44,20 @@ public record EventNames(String channelPrefix, String stream, DatabaseTag tag) {
         return stream + ":outputs:" + job;
     }
 
+    /** The sorted set with a job's last results; see {@link JobRecordEntry}. */
+    public String results(String job) {
+        return results(stream, job);
+    }
+
+    static String results(String stream, String job) {
+        return stream + ":results:" + job;
+    }
+
+    /** The sorted set with the last runs of a job that a pause has dropped. */
+    public String droppedRuns(String job) {
+        return stream + ":dropped:" + job;
+    }
+
     /** The channel for requests to nodes. It matches {@link #channelPattern}, but its messages are not events. */
     public String requests() {
         return channelPrefix + ":output";

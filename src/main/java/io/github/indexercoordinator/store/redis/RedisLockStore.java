@@ -11,6 +11,7 @@ import io.github.indexercoordinator.store.link.RedisLink;
 import io.github.indexercoordinator.store.link.RedisScript;
 import io.github.indexercoordinator.store.link.ServerRun;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
@@ -139,10 +140,14 @@ public final class RedisLockStore implements LockStore {
                 .filter(event -> FrequentRuns.includes(event.json()))
                 .map(event -> FrequentRuns.stream(keys.history(), event.job()))
                 .orElseGet(() -> keys.history(write.names().get(0))));
+        scriptKeys.add(EventNames.results(
+                keys.history(),
+                write.event().map(LockEvent::job).orElse(write.names().get(0))));
         if (write.names().stream().anyMatch(LockKeys::isChosen)) {
             scriptKeys.add(keys.held());
         }
         write.event().ifPresent(event -> {
+            JobRecordEntry result = JobRecordEntry.ofResult(new JsonObject(event.json()));
             arguments.addAll(List.of(
                     event.name(),
                     event.onlyAfterLockWon() ? "1" : "",
@@ -150,6 +155,8 @@ public final class RedisLockStore implements LockStore {
                     keys.tag().addTo(event.json()),
                     Integer.toString(keys.maxEntries()),
                     Long.toString(keys.keep().toMillis()),
+                    Long.toString(result.score()),
+                    result.text(),
                     event.ownerToken()));
         });
         RedisLink.Scripts scripts = write.acquires() ? writes::runConfirmed : writes::run;

@@ -18,6 +18,7 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -163,29 +164,45 @@ public final class RedisPublisher implements EventPublisher {
         if (event instanceof Released released) {
             return run(released.indexerId(), released.run().ownerToken(), event, text);
         }
-        String channel = names.channel(event);
-        if (event instanceof Skipped) {
-            return redis.run(
-                    PUBLISH,
-                    List.of(stream(event, text, names.skips()), names.skipCounts(event.at())),
-                    List.of(
-                            channel,
-                            encode(text),
-                            limits.get(0),
-                            limits.get(1),
-                            counter(text, text.getString("node"), text.getString("holder")),
-                            counter(text, OTHER, OTHER)));
+        if (event instanceof Skipped skip) {
+            return skipped(skip, text);
         }
         // Rejections go to the stream of skips, because any Redis client could otherwise displace the runs with them.
         String stream = event instanceof TriggerRejected ? names.skips() : stream(event, text, names.stream());
-        return redis.run(PUBLISH, List.of(stream), List.of(channel, encode(text), limits.get(0), limits.get(1)));
+        return redis.run(
+                PUBLISH, List.of(stream), List.of(names.channel(event), encode(text), limits.get(0), limits.get(1)));
+    }
+
+    private Future<?> skipped(Skipped skip, JsonObject text) {
+        List<String> keys = new ArrayList<>(List.of(stream(skip, text, names.skips()), names.skipCounts(skip.at())));
+        List<String> arguments = new ArrayList<>(List.of(
+                names.channel(skip),
+                encode(text),
+                limits.get(0),
+                limits.get(1),
+                counter(text, text.getString("node"), text.getString("holder")),
+                counter(text, OTHER, OTHER)));
+        JobRecordEntry.ofDropped(skip, text).ifPresent(dropped -> {
+            keys.add(names.droppedRuns(skip.indexerId()));
+            arguments.addAll(List.of(dropped.text(), Long.toString(dropped.score())));
+        });
+        return redis.run(PUBLISH, keys, arguments);
     }
 
     private Future<?> run(String indexer, String token, CoordinatorEvent event, JsonObject text) {
+        JobRecordEntry result = JobRecordEntry.ofResult(text);
         return redis.run(
                 PUBLISH_RUN,
-                List.of(ledgers.apply(indexer), stream(event, text, names.stream())),
-                List.of(token, event.name(), names.channel(event), encode(text), limits.get(0), limits.get(1)));
+                List.of(ledgers.apply(indexer), stream(event, text, names.stream()), names.results(indexer)),
+                List.of(
+                        token,
+                        event.name(),
+                        names.channel(event),
+                        encode(text),
+                        limits.get(0),
+                        limits.get(1),
+                        Long.toString(result.score()),
+                        result.text()));
     }
 
     private String encode(JsonObject event) {

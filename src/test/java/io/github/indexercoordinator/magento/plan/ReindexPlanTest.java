@@ -62,6 +62,7 @@ final class ReindexPlanTest {
                 "web1",
                 "",
                 source,
+                "",
                 Reason.TRIGGER,
                 1,
                 previous,
@@ -423,6 +424,18 @@ final class ReindexPlanTest {
     private static RunInfo killed() {
         long start = Instant.parse("2026-11-30T09:58:00Z").toEpochMilli();
         return new RunInfo(
-                "web2", "", "redis", Reason.TRIGGER, 1, "", "", start, RunOutcome.NONE, "", 0, RunInfo.Failures.NONE);
+                "web2",
+                "",
+                "redis",
+                "",
+                Reason.TRIGGER,
+                1,
+                "",
+                "",
+                start,
+                RunOutcome.NONE,
+                "",
+                0,
+                RunInfo.Failures.NONE);
     }
 }

@@ -23,6 +23,7 @@ final class StaleMarkRuleTest {
                 "web1",
                 "",
                 "redis",
+                "",
                 Reason.TRIGGER,
                 1,
                 "",

@@ -35,6 +35,7 @@ final class FailureReviewTest {
                 "web1",
                 "t1",
                 source,
+                "",
                 RunInfo.Reason.TRIGGER,
                 1,
                 "",

@@ -66,7 +66,7 @@ final class LockProblemsTest {
         Optional<Instant> running = searchRunsSince.filter(since -> name.equals("search"));
         long at = running.orElse(DEFERRED_AT).toEpochMilli();
         RunInfo run = new RunInfo(
-                "web1", "id", "", reason, 1, "", "", at, RunOutcome.DEFERRED, detail, at, RunInfo.Failures.NONE);
+                "web1", "id", "", "", reason, 1, "", "", at, RunOutcome.DEFERRED, detail, at, RunInfo.Failures.NONE);
         Ledger none = Ledger.NONE;
         Ledger ledger = new Ledger(
                 new LastRun(1, "web1:1:a", 0, run), 1, 1, none.nextTrigger(), none.pause(), Map.of(), Map.of());

@@ -280,6 +280,7 @@ final class RebuildOrderTest {
                 "web1",
                 "slot",
                 Trigger.from(TriggerOrigin.REINDEX_REQUIRED, job, "slot").source(),
+                "",
                 RunInfo.Reason.TRIGGER,
                 1,
                 "",

@@ -38,6 +38,7 @@ final class WatchPacingTest {
                 "web1",
                 "id",
                 origin.source(),
+                "",
                 RunInfo.Reason.TRIGGER,
                 1,
                 "",

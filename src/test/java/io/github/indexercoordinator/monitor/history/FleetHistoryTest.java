@@ -144,9 +144,9 @@ final class FleetHistoryTest {
                         number == 1 ? OLD : SampleRun.succeeded("price", number, START.plusSeconds(2L * number)))
                 .toArray(SampleRun[]::new);
 
-        RunRecords records = answer(redlock(with(0, runs)).failures(ALL));
+        RunList records = answer(redlock(with(0, runs)).failures(ALL));
 
-        assertThat(records.runs()).extracting(RunHistory.RecordedRun::id).containsExactly(OLD.id());
+        assertThat(records.runs()).extracting(entry -> entry.run().id()).containsExactly(OLD.id());
         assertThat(records.page().next()).isEmpty();
     }
 
@@ -158,7 +158,7 @@ final class FleetHistoryTest {
         FleetHistory.Local local = new FleetHistory.Local(Optional.of("web1"), DOWN, "", Optional.of(with(0, runs)));
         FleetHistory emptiedRedis = new FleetHistory(List.of(with(0)), Optional.empty(), LedgerHistory.NONE, local);
 
-        RunRecords records = answer(emptiedRedis.failures(ALL));
+        RunList records = answer(emptiedRedis.failures(ALL));
 
         assertThat(records.page().completeSince())
                 .contains(runs[runs.length - 1].released().at().plusMillis(1));

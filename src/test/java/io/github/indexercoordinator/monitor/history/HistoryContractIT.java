@@ -125,7 +125,10 @@ final class HistoryContractIT {
         History disk = new DiskHistory(
                 vertx, folder.resolve("web1"), "web1", OutputSettings.DEFAULT, () -> now, Optional.empty());
         History stored = new RedisHistory(
-                link::send, NAMES, new Configuration.HistorySettings(NAMES.stream(), 1000, Duration.ofDays(36_500)));
+                link::send,
+                NAMES,
+                new Configuration.HistorySettings(NAMES.stream(), 1000, Duration.ofDays(36_500)),
+                Optional.empty());
         FleetHistory.Local local = new FleetHistory.Local(Optional.of("web1"), memory, "memory", Optional.of(disk));
         FleetHistory fleet = new FleetHistory(List.of(stored), Optional.empty(), ledgers(), local);
         sources.put(Source.MEMORY, memory);
@@ -164,6 +167,7 @@ final class HistoryContractIT {
                 "web1",
                 "t",
                 "http",
+                "",
                 RunInfo.Reason.TRIGGER,
                 1,
                 "",
@@ -184,7 +188,9 @@ final class HistoryContractIT {
                 new Secret(TOKEN),
                 TestKeys.inMemory(),
                 Duration.ofSeconds(20),
-                List.of(new HistoryRoutes(history, InstantSource.system()), new RunRoutes(history)));
+                List.of(
+                        new HistoryRoutes(history, InstantSource.system()),
+                        new RunRoutes(history, InstantSource.system())));
         answer(vertx.deployVerticle(node));
         HttpClient client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

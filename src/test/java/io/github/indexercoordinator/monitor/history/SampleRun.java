@@ -29,7 +29,15 @@ public record SampleRun(String job, int number, Instant start, String outcome, S
 
     private CoordinatorEvent.Run identity() {
         return new CoordinatorEvent.Run(
-                id(), "web1:1:" + id(), number, Optional.of("t" + number), source, List.of(job), List.of("redis"));
+                id(),
+                "web1:1:" + id(),
+                number,
+                Optional.of("t" + number),
+                source,
+                List.of(job),
+                List.of("redis"),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public LockWon won() {

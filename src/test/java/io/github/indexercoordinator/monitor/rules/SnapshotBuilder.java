@@ -133,6 +133,7 @@ final class SnapshotBuilder {
                 node,
                 "",
                 source,
+                "",
                 RunInfo.Reason.TRIGGER,
                 1,
                 "",

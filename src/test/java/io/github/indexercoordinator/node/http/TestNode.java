@@ -142,7 +142,7 @@ final class TestNode implements Readiness {
                 new HistoryRoutes(query -> history.read(query), () -> NOW),
                 new ContentionRoutes(vertx, indexers, this::remembered, () -> NOW),
                 new EventRoutes(vertx, "web1", recent, Optional.empty()),
-                new RunRoutes(FleetHistory.of(memory)),
+                new RunRoutes(FleetHistory.of(memory), InstantSource.system()),
                 new HealthRoutes(this));
     }
 

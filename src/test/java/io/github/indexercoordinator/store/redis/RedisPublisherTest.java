@@ -64,11 +64,13 @@ class RedisPublisherTest {
 
     @Test
     void runEventGoesToItsChannelAndTheHistory() {
+        JobRecordEntry result = JobRecordEntry.ofResult(json.write(SampleEvents.released()));
+
         publisher.publish(SampleEvents.released(), false);
 
         assertEquals(
                 List.of(
-                        List.of("ledger:price", "shop1:indexer:history"),
+                        List.of("ledger:price", "shop1:indexer:history", "shop1:indexer:history:results:price"),
                         List.of(
                                 SampleEvents.TOKEN,
                                 "released",
@@ -77,7 +79,9 @@ class RedisPublisherTest {
                                         .mergeIn(json.write(SampleEvents.released()))
                                         .encode(),
                                 "50000",
-                                "604800000")),
+                                "604800000",
+                                Long.toString(result.score()),
+                                result.text())),
                 calls);
     }
 

@@ -6,14 +6,18 @@ import io.github.indexercoordinator.config.LockKeys;
 import io.github.indexercoordinator.event.EventEntry;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.event.FrequentRuns;
+import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.indexer.OutputPart;
 import io.github.indexercoordinator.monitor.history.History;
+import io.github.indexercoordinator.monitor.history.JobRecord;
 import io.github.indexercoordinator.monitor.history.MissingOutput;
 import io.github.indexercoordinator.monitor.history.RunReference;
 import io.github.indexercoordinator.monitor.history.SkipCounts;
 import io.github.indexercoordinator.store.link.RedisScript;
 import io.github.indexercoordinator.store.redis.DatabaseTag;
 import io.github.indexercoordinator.store.redis.EventNames;
+import io.github.indexercoordinator.store.redis.JobRecordEntry;
+import io.github.indexercoordinator.store.redis.RedisKeys;
 import io.vertx.core.Future;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -33,27 +37,31 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history on one Redis server: the event streams, the hourly counts of skips and the last output lines of failed
+ * The history on one Redis server: the event streams, the jobs' records, the hourly counts of skips and the last output lines of failed
  * runs. Streams are read in batches, so that the server stays free for heartbeats.
  *
  * @param redis sends a command; should not use the locks' connection, because the responses are large
  * @param retention how the streams are trimmed
+ * @param lockKeys empty for a caller that needs no job records
  */
 public record RedisHistory(
-        Function<Request, Future<@Nullable Response>> redis, EventNames names, Configuration.HistorySettings retention)
+        Function<Request, Future<@Nullable Response>> redis,
+        EventNames names,
+        Configuration.HistorySettings retention,
+        Optional<RedisKeys> lockKeys)
         implements History {
     private static final RedisScript READ = RedisScript.ofResource("/lua/history.lua");
     private static final RedisScript COMPLETE_SINCE = RedisScript.ofResource("/lua/history-complete.lua");
     private static final RedisScript SKIP_COUNTS = RedisScript.ofResource("/lua/skip-counts.lua");
+    private static final RedisScript RECORD = RedisScript.ofResource("/lua/job-record.lua");
     private static final int PIECE = 500;
-    /**
-     * The maximum number of batches per stream. It covers a stream of the default length, which Redis trims only
-     * approximately.
-     */
-    private static final int MAX_PIECES = 102;
+    /** The batches to read beyond {@code history.maxLength}, because Redis trims a stream only approximately. */
+    private static final int EXTRA_PIECES = 2;
     /** Text that every JSON encoder writes unchanged, so that Redis can search for it. */
     private static final Pattern PLAIN = Pattern.compile("[\\w.:-]+");
 
@@ -124,6 +132,46 @@ public record RedisHistory(
             return found.incrementAndGet() <= query.limit()
                     && !(query.runId().isPresent() && event.name().equals("lock-won"));
         };
+    }
+
+    @Override
+    public Future<JobRecord> record(Query query) {
+        if (lockKeys.isEmpty()) {
+            return Future.succeededFuture(JobRecord.NONE);
+        }
+        String job = query.indexer().orElseThrow();
+        Request request = Request.cmd(Command.EVAL)
+                .arg(RECORD.text())
+                .arg(4)
+                .arg(names.completeness())
+                .arg(lockKeys.get().ledger(job))
+                .arg(names.results(job))
+                .arg(names.droppedRuns(job))
+                .arg(query.runId().filter(PLAIN.asMatchPredicate()).orElse(""));
+        return redis.apply(request).map(reply -> record(job, Objects.requireNonNull(reply)));
+    }
+
+    private static JobRecord record(String job, Response reply) {
+        List<PublishedEvent> results = entries(reply.get(1))
+                .flatMap(entry -> entry.asResult(job).stream())
+                .toList();
+        Instant afterLoss = Instant.ofEpochMilli(reply.get(0).toLong() + 1);
+        return new JobRecord(
+                results,
+                entries(reply.get(2))
+                        .flatMap(entry -> entry.asDropped(job).stream())
+                        .toList(),
+                results.stream()
+                        .findFirst()
+                        .map(oldest -> Collections.max(List.of(oldest.event().at(), afterLoss))));
+    }
+
+    /** Reads a sorted set. Its scores are doubles, which hold a fencing token exactly. */
+    private static Stream<JobRecordEntry> entries(Response textsAndScores) {
+        return IntStream.range(0, textsAndScores.size() / 2)
+                .mapToObj(i -> new JobRecordEntry(
+                        textsAndScores.get(2 * i + 1).toDouble().longValue(),
+                        textsAndScores.get(2 * i).toString()));
     }
 
     @Override
@@ -215,7 +263,7 @@ public record RedisHistory(
          * is too long to read, with the time from which it was read.
          */
         Future<Instant> from(String newest) {
-            return read(newest, MAX_PIECES);
+            return read(newest, retention.maxLength() / PIECE + EXTRA_PIECES);
         }
 
         private Future<Instant> read(String from, int piecesLeft) {

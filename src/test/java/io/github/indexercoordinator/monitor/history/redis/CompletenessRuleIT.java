@@ -226,7 +226,7 @@ final class CompletenessRuleIT {
     private static History.Page page(RedisLink redis, Instant since) {
         Configuration.HistorySettings retention =
                 new Configuration.HistorySettings(NAMES.stream(), MAX_LENGTH, Duration.ofDays(7));
-        return answer(new RedisHistory(redis::send, NAMES, retention)
+        return answer(new RedisHistory(redis::send, NAMES, retention, Optional.empty())
                 .read(new History.Query(Optional.empty(), since, 100, /* skips= */ true)));
     }
 }

@@ -64,11 +64,15 @@ class RedisHistoryIT {
                         LinkListener.NONE),
                 RedisLink::close);
         history = new RedisHistory(
-                link::send, NAMES, new Configuration.HistorySettings(NAMES.stream(), 50_000, Duration.ofDays(36_500)));
+                link::send,
+                NAMES,
+                new Configuration.HistorySettings(NAMES.stream(), 50_000, Duration.ofDays(36_500)),
+                Optional.empty());
         trimmed = new RedisHistory(
                 link::send,
                 NAMES,
-                new Configuration.HistorySettings(NAMES.stream(), MAX_LENGTH, Duration.ofDays(36_500)));
+                new Configuration.HistorySettings(NAMES.stream(), MAX_LENGTH, Duration.ofDays(36_500)),
+                Optional.empty());
     }
 
     @AfterEach

@@ -183,6 +183,7 @@ class SkipCountersIT {
                     });
                 },
                 names,
-                new Configuration.HistorySettings(names.stream(), 50_000, WEEK));
+                new Configuration.HistorySettings(names.stream(), 50_000, WEEK),
+                Optional.empty());
     }
 }

@@ -1,0 +1,135 @@
+package io.github.indexercoordinator.e2e;
+
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What {@code runs} and {@code /api/runs} can tell about the past, with real nodes. */
+@Tag("gate")
+final class RunListIT extends InstalledFleetSite {
+    @Test
+    void recordSaysWhoTriggeredCancelledAndPaused() throws Exception {
+        fleet.define("backup", "ttl: 1m, whenBusy: queue");
+        fleet.define("dump", "command: []");
+        fleet.start(Setup.REDIS, 1);
+        fleet.startLongRun("backup", "first");
+        fleet.node(1).http("POST", "/api/triggers/backup?id=queued&by=alice");
+        fleet.finishRun("backup");
+        fleet.awaitDone("backup", "queued");
+        Files.createFile(fleet.file("backup.hold"));
+        fleet.operate("trigger", "backup", "--id=manual");
+        pollSlowly("the third run has started", () -> fleet.journal().size() == 3);
+        fleet.operate("cancel", "backup");
+        pollSlowly("the run has ended", () -> runs("backup").get(0).containsKey("endedAt"));
+        fleet.socketCommand("exec --slot=1s dump -- true").awaitExit(0);
+        fleet.operate("pause", "backup", "dump", "--reason", "storage migration");
+        fleet.trigger("backup", "dropped");
+        fleet.socketCommand("exec -q --slot=1h dump -- true").awaitExit(0);
+        pollSlowly(
+                "both drops are stored",
+                () -> dropped("backup").size() + dropped("dump").size() == 2);
+        fleet.operate("resume", "backup", "dump");
+
+        fleet.stores.redis().command("del", "indexer:history", "indexer:history:skips");
+        fleet.node(1).process().close();
+        String table = fleet.operate("runs", "backup", "dump");
+
+        assertThat(table.lines().filter(line -> line.contains(" backup ")))
+                .satisfiesExactly(
+                        line -> assertThat(line).containsPattern("dropped: paused by .+@web1: storage migration$"),
+                        line -> assertThat(line).containsPattern("cancelled by .+@web1 \\(triggered by .+@web1\\)$"),
+                        line -> assertThat(line).endsWith("succeeded (triggered by alice)"),
+                        line -> assertThat(line).endsWith("succeeded"));
+        assertThat(table.lines().filter(line -> line.contains(" dump ")))
+                .satisfiesExactly(
+                        line -> assertThat(line).endsWith("storage migration"),
+                        line -> assertThat(line).endsWith("exec succeeded"));
+        assertThat(new JsonObject(fleet.operate("runs", "dump", "--json")
+                                .lines()
+                                .findFirst()
+                                .orElseThrow())
+                        .getMap())
+                .containsEntry("source", "exec")
+                .containsEntry("exitCode", 0)
+                .hasEntrySatisfying("slot", slot -> assertThat(slot).isNotNull());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "MYSQL"})
+    void usedIdSaysWhenItRan(Setup setup) throws Exception {
+        fleet.define("report", "schedule: '15 2 1 1 *'");
+        fleet.start(setup, 1);
+        String url = "--node=http://127.0.0.1:" + fleet.node(1).port();
+
+        assertThat(fleet.operate("trigger", "report", "--id=tuesday", "--wait", url))
+                .doesNotContain("already");
+        assertThat(fleet.operate("trigger", "report", "--id=tuesday", "--wait", url))
+                .containsPattern("report: this id already ran at \\d{4}-.*; nothing was started");
+        assertThat(fleet.journal()).containsExactly("report");
+        assertThat(fleet.operate("status", "report", url)).contains("report: runs at \"15 2 1 1 *\"");
+        if (setup == Setup.MYSQL) {
+            assertThat(fleet.get("/api/runs?indexer=report").getString("partial"))
+                    .containsPattern("Runs before \\d{4}-.* may be missing");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void newServerListsAllResultsBehindManyOtherEvents() throws Exception {
+        fleet.define("nightly", "");
+        fleet.define("prefixed", "command: []");
+        fleet.configure("history: { maxLength: 100000 }");
+        fleet.start(Setup.REDIS, 2);
+        InstalledFleet.Call lines = fleet.shell(
+                "for i in $(seq 405); do JAVA_HOME=/none indexer-coordinator exec prefixed -- true || exit; done");
+        for (int night = 1; night <= 405; night++) {
+            fleet.operate("trigger", "nightly", "--wait", "-q");
+        }
+        lines.process().waitFor();
+        lines.awaitExit(0);
+        String other = fleet.stores
+                .redis()
+                .rawCommand("xrevrange", "indexer:history", "+", "-", "count", 1)
+                .get(0)
+                .get(1)
+                .get(1)
+                .toString()
+                .replaceAll("nightly|prefixed", "other");
+        String fill = "for i = 1, 100500 do redis.call('XADD', KEYS[1], 'MAXLEN', 100000, '*', 'event', ARGV[1]) end";
+        fleet.stores.redis().command("eval", fill, 1, "indexer:history", other);
+
+        RealNode third = fleet.addNode();
+
+        for (String job : List.of("nightly", "prefixed")) {
+            JsonObject listed =
+                    new JsonObject(third.http("GET", "/api/runs?indexer=" + job).body());
+            assertThat(listed.getJsonArray("runs")).hasSize(400);
+            assertThat(listed.getJsonArray("runs").stream().map(run -> ((JsonObject) run).getString("runId")))
+                    .containsExactlyElementsOf(runs(job).stream()
+                            .map(run -> run.getString("runId"))
+                            .toList());
+        }
+    }
+
+    private List<JsonObject> runs(String job) throws Exception {
+        return objects(job, "runs");
+    }
+
+    private List<JsonObject> dropped(String job) throws Exception {
+        return objects(job, "dropped");
+    }
+
+    private List<JsonObject> objects(String job, String field) throws Exception {
+        return fleet.get("/api/runs?indexer=" + job).getJsonArray(field).stream()
+                .map(JsonObject.class::cast)
+                .toList();
+    }
+}
