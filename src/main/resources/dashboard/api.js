@@ -30,6 +30,8 @@ export const overviewDueFrom = (start) => api(`/api/overview?${query({ dueAfter:
 export const status = () => api("/api/status");
 export const locks = () => api("/api/locks");
 export const contention = (id) => api(`/api/contention?${query({ indexer: id })}`);
+/** @param {string} id */
+export const runs = (id) => api(`/api/runs?${query({ indexer: id })}`);
 export const output = (run) => api(`/api/runs/${encodeURIComponent(run.runId)}/output?${query({ indexer: run.indexer, after: 0 })}`);
 export const fullOutput = (run, offset) => api(`/api/runs/${encodeURIComponent(run.runId)}/full-output?${query({ indexer: run.indexer, offset })}`);
 export const run = (id, runId) => api(`/api/runs/${encodeURIComponent(runId)}?${query({ indexer: id })}`);

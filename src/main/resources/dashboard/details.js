@@ -2,11 +2,10 @@
 import { el, say } from "./dom.js";
 import { isAdvice, verdictList } from "./advice.js";
 import { canCancel } from "./cancel.js";
-import { durations } from "./charts.js";
 import { ContentionLoader } from "./contention.js";
 import { toRun } from "./links.js";
 import { Output } from "./output.js";
-import { drawRuns } from "./runstable.js";
+import { JobRecord } from "./record.js";
 import { scheduleText } from "./schedule.js";
 import { SkipPeriods } from "./skips.js";
 import { canTrigger, isDisabled, leaseLeft, problemLines, renewedAgo, skipsToday, state, stateWords, waiters } from "./state.js";
@@ -17,7 +16,7 @@ import { ago, at, dateAndTime, left, length, local, moment } from "./times.js";
 const NOT_STARTABLE = "refused, because no live node can start this job";
 
 export class Details {
-  #chart;
+  #record;
   #output = null;
   #outputSection = el("section", { tabindex: -1 });
   #skips = new SkipPeriods();
@@ -33,18 +32,16 @@ export class Details {
     this.lockFacts = el("dl", { class: "facts" });
     this.remedy = el("p", { class: "sub" });
     this.advice = el("section", { hidden: true });
-    this.runs = el("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Last runs" });
     const button = (name, text, style) => el("button", { type: "button", class: style, onclick: () => actions.act(name, id), text });
     this.trigger = button("trigger", "Trigger…", "quiet");
     this.pause = button("pause", "Pause…", "quiet");
     this.cancel = button("cancel", "Cancel…", "quiet");
     this.release = button("release", "Release lock…", "quiet");
-    const { runs, usualMs } = model.indexers.get(id);
-    this.#chart = durations(runs, usualMs);
+    this.#record = new JobRecord(model, id);
     this.parts = [el("div", {}, this.why, this.remedy), this.#outputSection,
       el("div", { class: "dialog-actions", "data-focus-fallback": "button" }, this.trigger, this.pause, this.cancel, this.release),
-      this.facts, this.#skips.node, el("section", {}, el("h3", { text: "Last runs" }), this.runs),
-      this.advice, this.#chart.node, el("details", {}, el("summary", { text: "Lock details" }), this.lockFacts)];
+      this.facts, this.#record.node, this.#skips.node,
+      this.advice, el("details", {}, el("summary", { text: "Lock details" }), this.lockFacts)];
     this.draw();
   }
 
@@ -63,7 +60,7 @@ export class Details {
     const indexer = this.model.indexers.get(this.id);
     this.#drawOutput(indexer.runs[0]);
     this.tick();
-    drawRuns(this.runs, indexer.runs, this.model.now());
+    this.#record.draw(indexer.runs, indexer.usualMs);
     this.trigger.hidden = !canTrigger(indexer);
     this.pause.hidden = indexer.removed;
     this.cancel.hidden = !canCancel(indexer);
@@ -77,6 +74,7 @@ export class Details {
     // A report from during an outage is partial.
     const storeChanges = [...this.model.stores.values()].map((store) => at(store.since) || 0);
     this.#contention.update(Math.max(indexer.reportOutdatedAt, ...storeChanges));
+    this.#record.update(`${storeChanges} ${indexer.lastSkip?.reason === "paused" && indexer.lastSkip.at}`);
     this.#skips.update(indexer);
     say(this.why, problemLines(indexer));
     say(this.remedy, indexer.problems.map((problem) => problem.remedy).join(" · "));
@@ -128,7 +126,7 @@ export class Details {
 
   close() {
     this.#output?.close();
-    this.#chart.destroy();
+    this.#record.close();
   }
 }
 

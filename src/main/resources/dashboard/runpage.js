@@ -8,7 +8,7 @@ import { fold } from "./runs.js";
 import { runName } from "./scope.js";
 import { dateAndTime, length, whole } from "./times.js";
 import { token } from "./token.js";
-import { kind, outcome, whyStarted } from "./words.js";
+import { kind, outcome, sender } from "./words.js";
 
 /**
  * @typedef {object} Run what runs.js builds from a run's events
@@ -23,6 +23,8 @@ import { kind, outcome, whyStarted } from "./words.js";
  * @property {string | null} [detail]
  * @property {string} [source]
  * @property {string | null} [triggerId]
+ * @property {string | null} [by]
+ * @property {string | null} [slot]
  * @property {string} [scope]
  * @property {boolean} [stored] known only from the job's ledger, which has no exit code
  */
@@ -145,7 +147,7 @@ export class RunPage {
       "Duration": running ? `${whole(this.model.now() - run.start)} so far` : duration(run),
       "Outcome": run.outcome || running ? outcome({ ...run, exitCode: null }) : "no result is recorded",
       "Exit code": run.exitCode ?? "–",
-      "Trigger": whyStarted(run).replace(/^source: /, "") + (run.triggerId ? `, id ${run.triggerId}` : ""),
+      "Trigger": sender(run) + (run.triggerId ? `, id ${run.triggerId}` : "") + (run.slot ? `, slot ${run.slot}` : ""),
       "Run": run.runId,
     };
     for (const [name, value] of Object.entries(values)) say(this.#facts.get(name), value);

@@ -15,6 +15,8 @@ export function fold(runs, event) {
   if (Number.isNaN(run.start)) run.start = time;
   run.scope = event.scope ?? run.scope;
   run.source = event.source ?? run.source;
+  run.by = event.by ?? run.by;
+  run.slot = event.slot ?? run.slot;
   run.fence = event.fence ?? run.fence;
   run.triggerId = event.triggerId ?? run.triggerId;
   return run;

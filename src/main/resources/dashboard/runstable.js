@@ -10,18 +10,16 @@ import { mysqlOnly, outcome, whyStarted } from "./words.js";
 const MOST = 200;
 const HEADS = ["Started", "Job", "Node", "Duration", "Result", "Trigger"];
 
-function runsTable(runs, now) {
-  const rows = [...runs].sort((a, b) => b.start - a.start).slice(0, MOST).map((run) => el("tr", { "data-run": run.runId },
+function runRow(run, now) {
+  return el("tr", { "data-run": run.runId },
     el("td", {}, el("a", { href: toRun(run), text: moment(run.start) })),
     ...[runName(run), mysqlOnly(run) ? `${run.node} (MySQL only)` : run.node, length(run.durationMs ?? (run.end ?? now) - run.start), outcome(run), whyStarted(run)]
-      .map((text) => el("td", { text: text ?? "?" }))));
-  const caption = runs.length > MOST ? el("caption", { text: `The newest ${MOST} of ${runs.length} runs.` }) : null;
-  return el("table", { class: "plain" }, caption, el("thead", {}, el("tr", {}, ...HEADS.map((text) => el("th", { scope: "col", text })))), el("tbody", {}, ...rows));
+      .map((text) => el("td", { text: text ?? "?" })));
 }
 
-/** Draws a table of runs into a box. Unchanged rows are kept, so that a focused link stays the same element. */
-export function drawRuns(box, runs, now) {
-  const table = runsTable(runs, now);
+/** Draws rows, each with its `data-run`, into a box. Unchanged rows are kept, so that a focused link stays the same element. */
+export function drawTable(box, heads, newRows, caption = null) {
+  const table = el("table", { class: "plain" }, caption, el("thead", {}, el("tr", {}, ...heads.map((text) => el("th", { scope: "col", text })))), el("tbody", {}, ...newRows));
   const shown = box.firstChild;
   if (!shown) return box.append(table);
   if (table.isEqualNode(shown)) return;
@@ -34,5 +32,7 @@ export function drawRuns(box, runs, now) {
 /** Redraws the table under the timeline, if it is open. */
 export function drawRunsTable(runs, now) {
   if (!byId("runs-table-box").open) return;
-  drawRuns(byId("runs-table"), byId("runs-unsuccessful").checked ? runs.filter(isUnsuccessful) : runs, now);
+  const listed = byId("runs-unsuccessful").checked ? runs.filter(isUnsuccessful) : [...runs];
+  const rows = listed.sort((a, b) => b.start - a.start).slice(0, MOST).map((run) => runRow(run, now));
+  drawTable(byId("runs-table"), HEADS, rows, listed.length > MOST ? el("caption", { text: `The newest ${MOST} of ${listed.length} runs.` }) : null);
 }

@@ -85,6 +85,12 @@ export function whyStarted(run) {
   return `source: ${run.source || "unknown"}`;
 }
 
+/** What started a run, and who. A proxy's login is already part of the source. */
+export function sender(run) {
+  const origin = whyStarted(run).replace(/^source: /, "");
+  return run.by && origin !== `http:${run.by}` ? `${origin} by ${run.by}` : origin;
+}
+
 /** Which kind an outcome is of: succeeded, failed, cut, running. */
 export function kind(run) {
   if (!run.outcome) return run.end ? "cut" : "running";

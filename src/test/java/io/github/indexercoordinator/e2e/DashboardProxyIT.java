@@ -81,6 +81,8 @@ final class DashboardProxyIT {
         command.exit(1);
 
         page.awaitText("[data-subject=price]", "failed on web2: disk full \\u202eabc");
+        page.awaitText("#record tbody", "http:alice");
+        assertThat(page.text("#record")).doesNotContain("could not be loaded");
         page.click("[data-subject=price] .problem-run");
         page.reload();
         page.awaitText("#run .output", "disk full \\u202eabc");

@@ -248,7 +248,9 @@ public final class FleetHistory implements History {
     }
 
     /** The runs of a period, as operators see them. A query for one job includes that job's record. */
-    public Future<RunList> list(Query query) {
+    public Future<RunList> list(Query period) {
+        // Without a start time, a page counts as complete if it covers history.keep. The record reaches further back.
+        Query query = period.notBefore(Instant.ofEpochMilli(1));
         return record(query).compose(record -> {
             // Runs from before a full record would come only from this server's disk, so each server would list others.
             Instant diskSince = record.trimmedBefore().orElse(Instant.EPOCH);

@@ -21,9 +21,11 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A job's record in a real Redis, after the history has lost the job's events. */
+@Tag("gate")
 final class JobRecordIT {
     private static final String RESULTS = "indexer:history:results:backup";
     private static final Instant FIRST_NIGHT =
