@@ -25,9 +25,7 @@ public record Canceller(LockOperations locks, Revoker revoker, Outages outages) 
      */
     private static final int MAX_ATTEMPTS = 3;
 
-    /**
-     * Reports the runs that were missed because a store outage dropped their triggers. The ledgers do not record these.
-     */
+    /** Reports the runs that a store outage has dropped. A ledger may not record these yet. */
     @FunctionalInterface
     public interface Outages {
         /** Whether the job has missed a run, and no later run has made up for it. */

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 
@@ -95,6 +96,11 @@ public final class ObservedFleet {
     public void killNode(String node) {
         fleet.kill(node);
         Optional.ofNullable(monitors.remove(node)).ifPresent(VirtualMonitor::kill);
+    }
+
+    /** Lets this time pass without a monitoring round on the node, which then takes it for an outage. */
+    public void freezeMonitor(String node, Duration length) {
+        Objects.requireNonNull(monitors.get(node)).freeze(length);
     }
 
     private HealthReport report() {

@@ -36,6 +36,7 @@ public final class VirtualMonitor {
     private final PollerBridge monitor;
     private final RecordingNotifier notifier;
     private boolean stopped;
+    private boolean frozen;
     private String lastMail = "";
 
     /**
@@ -96,9 +97,17 @@ public final class VirtualMonitor {
 
     private void pollRegularly() {
         if (!stopped) {
-            notifier.update(report());
+            if (!frozen) {
+                notifier.update(report());
+            }
             fleet.time().after(interval, this::pollRegularly);
         }
+    }
+
+    void freeze(Duration length) {
+        frozen = true;
+        fleet.time().advance(length);
+        frozen = false;
     }
 
     void reload(Configuration next) {

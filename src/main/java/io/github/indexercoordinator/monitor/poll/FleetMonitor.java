@@ -98,7 +98,7 @@ public final class FleetMonitor extends VerticleBase implements HealthFeed, Even
     public Future<?> stop() {
         running = false;
         timer.cancel();
-        return bounded(round)
+        return bounded(round.transform(polled -> poller.missedRunsStored()))
                 .compose(finished -> poller.leave())
                 .onFailure(cause -> LOG.warn(
                         "could not leave the fleet, so this node may be reported as gone: {}", cause.getMessage()))

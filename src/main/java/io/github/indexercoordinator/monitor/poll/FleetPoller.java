@@ -66,6 +66,7 @@ final class FleetPoller {
     private final SharedLockReader sharedLocks;
     private final RemovedJobReader removed;
     private final SelfReport self;
+    private final OutageRecorder outages;
     private final RepairSchedule repairs;
     private final String initialHash;
     private final AtomicBoolean storesChanged = new AtomicBoolean(true);
@@ -94,6 +95,7 @@ final class FleetPoller {
         sharedLocks = new SharedLockReader(sources);
         removed = new RemovedJobReader(sources.ledgers(), live.current());
         self = new SelfReport(live.current().node(), node, stores, removed);
+        outages = new OutageRecorder(sources, self);
         repairs = new RepairSchedule(sources.records(), clock);
         initialHash = live.current().hash();
         heartbeatAt = clock.now();
@@ -105,11 +107,11 @@ final class FleetPoller {
     }
 
     void slotMissed(String job, Instant dueAt) {
-        self.runMissed(job, dueAt);
+        outages.runMissed(job, dueAt);
     }
 
     void triggerDropped(Skipped skip) {
-        self.triggerDropped(skip, live.current().triggers().remember());
+        outages.triggerDropped(skip, stores.now(), live.current().triggers().remember());
     }
 
     /** Publishes the heartbeat and reads the membership, if either is due. Never fails. */
@@ -257,7 +259,7 @@ final class FleetPoller {
                     Future<SharedLocks> shared = allStoresDown()
                             ? Future.succeededFuture(SharedLocks.UNKNOWN)
                             : sharedLocks.read(statuses, maxAge);
-                    return shared.map(locks -> snapshot(configuration, statuses, locks));
+                    return shared.map(locks -> outages.record(snapshot(configuration, statuses, locks)));
                 })
                 .compose(snapshot -> allStoresDown()
                         ? Future.succeededFuture(snapshot.withRemoved(removed.unread()))
@@ -321,6 +323,11 @@ final class FleetPoller {
                 sources.records().skipped(),
                 silences,
                 List.of());
+    }
+
+    /** Completes when the writes of missed runs that are in progress have ended. */
+    Future<?> missedRunsStored() {
+        return outages.writes();
     }
 
     /** Removes this node from the membership. */

@@ -10,7 +10,6 @@ import io.github.indexercoordinator.lock.RunInfo;
 import io.github.indexercoordinator.lock.RunStats;
 import io.github.indexercoordinator.monitor.fleet.FleetSources;
 import io.github.indexercoordinator.monitor.history.History;
-import io.github.indexercoordinator.monitor.rules.MissedRunRule;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +30,8 @@ import java.util.Optional;
 record HistoryDigest(Map<String, RunStats> runs, RefusedTriggers refused) {
     static final HistoryDigest NONE = new HistoryDigest(Map.of(), new RefusedTriggers());
 
+    private static final Duration MAX_AGE = Duration.ofHours(24);
+
     /**
      * Never fails.
      *
@@ -41,7 +42,7 @@ record HistoryDigest(Map<String, RunStats> runs, RefusedTriggers refused) {
             return Future.succeededFuture(NONE);
         }
         History history = sources.history();
-        Instant since = now.minus(MissedRunRule.SHOWN_FOR);
+        Instant since = now.minus(MAX_AGE);
         Future<History.Page> runs =
                 history.read(new History.Query(Optional.empty(), since, Limits.HISTORY_EVENTS, false));
         Future<History.Page> all =

@@ -2,8 +2,6 @@ package io.github.indexercoordinator.monitor.poll;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
-import io.github.indexercoordinator.config.Timetable;
-import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.RestartAdvice;
@@ -11,13 +9,12 @@ import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
-import io.github.indexercoordinator.monitor.rules.MissedRunRule;
 import io.github.indexercoordinator.monitor.rules.StoreDownRule;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -36,29 +32,26 @@ import org.slf4j.LoggerFactory;
 final class SelfReport {
     private static final Logger LOG = LoggerFactory.getLogger(SelfReport.class);
 
-    /**
-     * The number of earlier recovery times kept. If more outages occur before a missed run is notified, they are
-     * frequent enough to be notified themselves.
-     */
-    private static final int MAX_EARLIER_RECOVERIES = 4;
+    /** An outage of this length has certainly been notified. */
+    private static final Duration LONG_OUTAGE = Duration.ofMinutes(1);
 
     private final String name;
     private final LocalNode node;
     private final StoreProbe stores;
     private final RemovedJobReader removed;
     private final String instance = UUID.randomUUID().toString();
-    private final Map<String, Instant> missed = new TreeMap<>();
-    /** Refused triggers. They count as missed only once the job's ledger has shown that no other node accepted them. */
-    private final RefusedTriggers refused = new RefusedTriggers();
-
     private final Map<String, String> startFaults = new TreeMap<>();
-    private final List<Instant> earlierRecoveries = new ArrayList<>();
     private Future<?> startChecks = Future.succeededFuture();
     private Optional<Member> published = Optional.empty();
     private Optional<Member> namesake = Optional.empty();
     private Optional<Instant> recoveredAt = Optional.empty();
     private List<String> nodesWithAllStores = List.of();
     private Reach reach = Reach.RUNS;
+
+    /** For each reach above the current one, when the node lost it. */
+    private final Map<Reach, Instant> lostAt = new EnumMap<>(Reach.class);
+
+    private Instant longOutageEnd = Instant.MIN;
 
     /** The start of the last outage, until it has been checked for missed {@code expectSchedule} times. */
     private Optional<Instant> uncheckedOutage = Optional.empty();
@@ -70,13 +63,7 @@ final class SelfReport {
         this.removed = removed;
     }
 
-    void triggerDropped(Skipped skip, Duration remember) {
-        refused.add(skip, stores.now(), remember);
-    }
-
-    void runMissed(String job, Instant dueAt) {
-        missed.merge(job, dueAt, BinaryOperator.maxBy(Comparator.naturalOrder()));
-    }
+    record Outage(Instant start, Instant end) {}
 
     /** What a node can do with the stores that it reaches, in ascending order. */
     enum Reach {
@@ -88,17 +75,40 @@ final class SelfReport {
 
     /** Notes what this node can do. Each improvement counts as a recovery. */
     void setReach(Reach next) {
-        if (next.compareTo(reach) > 0) {
-            recoveredAt.ifPresent(earlierRecoveries::add);
-            if (earlierRecoveries.size() > MAX_EARLIER_RECOVERIES) {
-                earlierRecoveries.remove(0);
+        Instant now = stores.now();
+        for (Reach level : Reach.values()) {
+            if (level.compareTo(next) > 0) {
+                lostAt.putIfAbsent(level, now);
+            } else {
+                Optional.ofNullable(lostAt.remove(level)).ifPresent(start -> recovered(start, now));
             }
-            recoveredAt = Optional.of(stores.now());
         }
         if (next != Reach.RUNS && reach == Reach.RUNS) {
-            uncheckedOutage = Optional.of(stores.now());
+            uncheckedOutage = Optional.of(now);
         }
         reach = next;
+    }
+
+    private void recovered(Instant outageStart, Instant now) {
+        recoveredAt = Optional.of(now);
+        if (!now.isBefore(outageStart.plus(LONG_OUTAGE))) {
+            longOutageEnd = now;
+        }
+    }
+
+    /** Whether an outage that was long enough to be notified has ended after this time. */
+    boolean hadLongOutageAfter(Instant time) {
+        return longOutageEnd.isAfter(time);
+    }
+
+    /** Returns the last outage once, as soon as runs can start again. */
+    Optional<Outage> takeEndedOutage() {
+        if (reach != Reach.RUNS) {
+            return Optional.empty();
+        }
+        Optional<Outage> ended = uncheckedOutage.map(start -> new Outage(start, recoveredAt.orElseThrow()));
+        uncheckedOutage = Optional.empty();
+        return ended;
     }
 
     /**
@@ -133,24 +143,10 @@ final class SelfReport {
                 .equals(heartbeat(configuration, database).report());
     }
 
-    /**
-     * Updates the missed runs, dropping those that a later run has made up for, and checks the commands of jobs that
-     * failed on this node.
-     */
+    /** Checks the commands of jobs that failed on this node. */
     void update(List<JobStatus> jobs) {
-        Instant now = stores.now();
-        if (reach == Reach.RUNS && uncheckedOutage.isPresent()) {
-            Instant from = uncheckedOutage.get();
-            jobs.forEach(job -> noteExpectedRun(job, from, recoveredAt.orElse(now)));
-            uncheckedOutage = Optional.empty();
-        }
         List<IndexerSettings> failedHere = new ArrayList<>();
         for (JobStatus job : jobs) {
-            if (refused.areOlderThan(job)) {
-                refused.missedAt(job.name(), job.lock().ledger()).ifPresent(at -> runMissed(job.name(), at));
-                refused.forget(job.name());
-            }
-            missed.computeIfPresent(job.name(), (key, at) -> MissedRunRule.isOutstanding(job, at, now) ? at : null);
             if (job.runs()
                     .failureOn(name)
                     .filter(failure -> !failure.byExec() && !failure.detail().isEmpty())
@@ -168,21 +164,6 @@ final class SelfReport {
                         .onFailure(cause -> LOG.debug("could not check the command of {}", job.id(), cause));
             }
         }
-    }
-
-    /**
-     * Records an {@code expectSchedule} time within the outage as a missed run. A crontab line on a server without a
-     * node cannot report that it found the stores down.
-     */
-    private void noteExpectedRun(JobStatus job, Instant outageStart, Instant outageEnd) {
-        // Adds 30 s, because a run's start can be recorded shortly before its own slot if the calling server's clock is
-        // ahead of the store's.
-        Instant covered = Instant.ofEpochMilli(job.runs().startedAtMillis()).plusSeconds(30);
-        Timetable.expectedOf(job.settings())
-                .map(times -> times.next(covered.isAfter(outageStart) ? covered : outageStart))
-                .filter(due ->
-                        due.isBefore(outageEnd) && job.settings().policy().enabled())
-                .ifPresent(due -> runMissed(job.name(), due));
     }
 
     private Future<?> checkStart(IndexerSettings job) {
@@ -230,11 +211,10 @@ final class SelfReport {
                 published.flatMap(Member::report).map(NodeReport::startedAt).orElse(now),
                 configuredAt,
                 recoveredAt,
-                List.copyOf(earlierRecoveries),
                 problems,
                 local.keySet(),
                 unknown,
-                new TreeMap<>(missed),
+                /* missed= */ Map.of(),
                 new TreeMap<>(startFaults),
                 removed.watched(),
                 node.handlers().get(),

@@ -4,6 +4,8 @@ import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.lock.Cancellation;
 import io.github.indexercoordinator.lock.DroppedTrigger;
+import io.github.indexercoordinator.lock.OutageMarks;
+import io.github.indexercoordinator.lock.OutageMarks.Miss;
 import io.github.indexercoordinator.lock.Suspensions;
 import io.github.indexercoordinator.lock.WaitingCalls;
 import io.github.indexercoordinator.monitor.fleet.Problem;
@@ -15,6 +17,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -25,9 +28,6 @@ import java.util.stream.Stream;
  * has followed.
  */
 public final class MissedRunRule extends JobRule {
-    /** How long a trigger that an outage has dropped is shown. */
-    public static final Duration SHOWN_FOR = Duration.ofHours(24);
-
     /**
      * The delay before a missed run is notified. Most jobs are triggered again soon after a pause or an outage, which
      * makes up for the dropped trigger.
@@ -107,16 +107,18 @@ public final class MissedRunRule extends JobRule {
 
     private void checkOutage(JobStatus job, FleetSnapshot fleet, Findings findings) {
         if (!fleet.canStart(job.settings())) {
-            // The outage is reported instead. The result is unknown, because the heartbeats that list missed runs may
-            // be unreadable.
+            // The outage is reported instead.
             findings.unknown(job.name());
             return;
         }
-        Instant missed = lastMissedInOutage(job, fleet);
+        Optional<Miss> miss = missInOutage(job, fleet);
+        if (miss.isEmpty()) {
+            return;
+        }
+        Instant missed = miss.get().at();
         // An exec --slot call that was already waiting survives the outage, so its run is late but not missed.
         Instant endOfMinute = missed.plusSeconds(60);
-        if (!isOutstanding(job, missed, fleet.at())
-                || job.lock().currentRun().isPresent()
+        if ((job.lock().currentRun().isPresent() && !queues(job))
                 || WaitingCalls.outstanding(job.lock().ledger())
                         .filter(calls -> !calls.since().isAfter(endOfMinute))
                         .isPresent()
@@ -136,19 +138,8 @@ public final class MissedRunRule extends JobRule {
                                         ? RunAdvice.of(job.settings())
                                         : "Run it again when it is no longer paused or locked"))
                 .withSince(missed)
-                .withQuiet(fleet.at().isBefore(notifyAt(job, endOfOutage(missed, fleet)))));
-    }
-
-    /**
-     * When the last node recovered from the outage that dropped the trigger. Each node contributes its first recovery
-     * after {@code missed}, which is from a later outage if this one did not affect it.
-     */
-    private static Instant endOfOutage(Instant missed, FleetSnapshot fleet) {
-        return knownNodes(fleet).stream()
-                .flatMap(node -> node.report().stream())
-                .flatMap(report -> report.firstRecoveryAfter(missed).stream())
-                .max(Comparator.naturalOrder())
-                .orElse(missed);
+                .withQuiet(
+                        fleet.at().isBefore(notifyAt(job, miss.get().resumedAt().orElse(missed)))));
     }
 
     /**
@@ -159,7 +150,7 @@ public final class MissedRunRule extends JobRule {
         return fleet.jobs().stream()
                 .filter(status -> status.name().equals(job))
                 .anyMatch(status -> mayHaveWaitingSlot(status)
-                        || isOutstanding(status, lastMissedInOutage(status, fleet), fleet.at()));
+                        || missInOutage(status, fleet).isPresent());
     }
 
     /**
@@ -176,14 +167,22 @@ public final class MissedRunRule extends JobRule {
                         .isPresent();
     }
 
-    private static Instant lastMissedInOutage(JobStatus job, FleetSnapshot fleet) {
-        Instant missed = job.missedAt().orElse(Instant.EPOCH);
+    /**
+     * The triggers that store outages have dropped, unless a run has made up for them. Those in the event history or in
+     * the heartbeat of a 1.2 node count even before a node has copied them to the ledger.
+     */
+    public static Optional<Miss> missInOutage(JobStatus job, FleetSnapshot fleet) {
+        Optional<Miss> recorded = OutageMarks.missIn(job.lock().ledger()).filter(miss -> isOutstanding(job, miss.at()));
+        List<Instant> times = new ArrayList<>();
+        recorded.map(Miss::at).ifPresent(times::add);
+        job.missedAt().ifPresent(times::add);
         for (Member node : knownNodes(fleet)) {
-            Instant reported =
-                    node.report().map(own -> own.missed().get(job.name())).orElse(Instant.EPOCH);
-            missed = reported.isAfter(missed) ? reported : missed;
+            node.report().map(report -> report.missed().get(job.name())).ifPresent(times::add);
         }
-        return missed;
+        return times.stream()
+                .max(Comparator.naturalOrder())
+                .filter(newest -> isOutstanding(job, newest))
+                .map(newest -> new Miss(newest, recorded.flatMap(Miss::resumedAt)));
     }
 
     /**
@@ -198,17 +197,18 @@ public final class MissedRunRule extends JobRule {
     }
 
     /**
-     * Whether a dropped trigger still counts as missed: it is recent, and no later start, end or cancellation has made
+     * Whether a dropped trigger still counts as missed: no later start, end or cancellation has made
      * up for it. A run that was in progress during the outage makes up for it only once its end is recorded, because it
      * may in fact have ended before the trigger. With {@code whenBusy: queue}, only a later start or cancellation
      * counts.
      */
-    public static boolean isOutstanding(JobStatus job, Instant missed, Instant now) {
-        boolean queues = job.settings().whenBusy() == WhenBusy.QUEUE;
+    public static boolean isOutstanding(JobStatus job, Instant missed) {
         long started = job.runs().startedAtMillis();
-        long coveredUntil = queues ? started : Math.max(started, job.runs().endedAtMillis());
-        return missed.plus(SHOWN_FOR).isAfter(now)
-                && missed.isAfter(Cancellation.lastRequest(job.lock().ledger()))
-                && missed.toEpochMilli() > coveredUntil;
+        long coveredUntil = queues(job) ? started : Math.max(started, job.runs().endedAtMillis());
+        return missed.isAfter(Cancellation.lastRequest(job.lock().ledger())) && missed.toEpochMilli() > coveredUntil;
+    }
+
+    private static boolean queues(JobStatus job) {
+        return job.settings().whenBusy() == WhenBusy.QUEUE;
     }
 }

@@ -4,6 +4,8 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.OutageMarks;
+import io.github.indexercoordinator.lock.OutageMarks.Excuse;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.RunAdvice;
@@ -15,6 +17,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.Expectations;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -108,7 +111,7 @@ final class OverdueRule extends JobRule {
         DueTime due = job.due().orElseThrow();
         if (!fleet.canStart(job.settings())
                 || fleet.nodes().isEmpty()
-                || isRecovering(due, fleet)
+                || isRecovering(job, due, fleet)
                 || isDelayedByDeployment(job, due, fleet)
                 || BlockedRule.endlessExternalLock(job).isPresent()) {
             return true;
@@ -131,12 +134,27 @@ final class OverdueRule extends JobRule {
                 .isAfter(due.excusing(fleet.sharedLocks().deploymentPeriods()).overdueAt());
     }
 
-    private static boolean isRecovering(DueTime due, FleetSnapshot fleet) {
+    private static boolean isRecovering(JobStatus job, DueTime due, FleetSnapshot fleet) {
         Duration allowed = Collections.min(List.of(due.interval().plus(due.grace()), MAX_RECOVERY));
-        return fleet.nodes()
-                .flatMap(Membership::recoveredAt)
+        return resumedAt(job, due, fleet)
                 .map(at -> fleet.sharedLocks().deploymentPeriods().deadline(at, allowed))
                 .filter(fleet.at()::isBefore)
                 .isPresent();
+    }
+
+    /**
+     * When runs could start again after the outage that excuses the job. The ledger names that outage, so that further
+     * ones do not restart the time. Until a node has recorded it, the latest outage counts.
+     */
+    private static Optional<Instant> resumedAt(JobStatus job, DueTime due, FleetSnapshot fleet) {
+        Membership nodes = fleet.nodes().orElseThrow();
+        Optional<Excuse> recorded = OutageMarks.excuseIn(job.lock().ledger(), due.at());
+        if (recorded.isEmpty()) {
+            return nodes.recoveredAt().filter(due.at()::isBefore);
+        }
+        // A restart stops every node, even one that has not noticed it.
+        return recorded.filter(
+                        excuse -> !excuse.restartWait().isZero() || !nodes.anyWorkedThrough(excuse.recoveredAt()))
+                .map(Excuse::resumedAt);
     }
 }

@@ -279,9 +279,9 @@ final class JobRulesTest {
         outage.running(Duration.ofMinutes(5), Duration.ofSeconds(50));
         JobStatus job = outage.build().jobs().get(0);
 
-        assertThat(MissedRunRule.isOutstanding(job, SnapshotBuilder.NOW.minusSeconds(60), SnapshotBuilder.NOW))
+        assertThat(MissedRunRule.isOutstanding(job, SnapshotBuilder.NOW.minusSeconds(60)))
                 .isTrue();
-        assertThat(MissedRunRule.isOutstanding(job, SnapshotBuilder.NOW.minusSeconds(600), SnapshotBuilder.NOW))
+        assertThat(MissedRunRule.isOutstanding(job, SnapshotBuilder.NOW.minusSeconds(600)))
                 .isFalse();
     }
 }

@@ -152,7 +152,12 @@ public record Membership(
         return reports().stream()
                 .flatMap(report -> report.recoveredAt().stream())
                 .max(Comparator.naturalOrder())
-                .filter(end -> live.stream().noneMatch(node -> workedThrough(node, end)));
+                .filter(end -> !anyWorkedThrough(end));
+    }
+
+    /** Whether a live node is known to have kept working through the outage that ended at this time. */
+    public boolean anyWorkedThrough(Instant outageEnd) {
+        return live.stream().anyMatch(node -> workedThrough(node, outageEnd));
     }
 
     private static boolean workedThrough(Member node, Instant outageEnd) {

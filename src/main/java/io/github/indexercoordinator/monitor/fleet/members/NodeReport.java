@@ -22,10 +22,10 @@ import java.util.stream.Stream;
  * @param instance differs for each start, so that two processes with the same name can be distinguished
  * @param configuredAt when the node's shared settings last changed, or when it started
  * @param recoveredAt when it could take locks again after its last outage
- * @param earlierRecoveries the recovery times of a few earlier outages, oldest first
  * @param kinds the kinds of problems that it checks itself
  * @param unknownKinds the kinds that it cannot evaluate now, or whose problems did not fit into the heartbeat
- * @param missed by job, when it last dropped a trigger during a store outage
+ * @param missed by job, when it last dropped a trigger during a store outage. Only nodes of 1.2 publish this;
+ *     later ones use the ledger.
  * @param startFaults by job, why the command cannot start on this node; an empty string means that the fault was fixed
  * @param removedJobs the jobs that a reload has removed from this node, and that may still be running on any node
  * @param handlers the jobs whose Java handler it can call
@@ -35,7 +35,6 @@ public record NodeReport(
         Instant startedAt,
         Instant configuredAt,
         Optional<Instant> recoveredAt,
-        List<Instant> earlierRecoveries,
         List<Problem> problems,
         Set<String> kinds,
         Set<String> unknownKinds,
@@ -67,13 +66,6 @@ public record NodeReport(
         return problems.stream().filter(problem -> problem.key().equals(key)).findFirst();
     }
 
-    /** When the node could first take locks again after this time. */
-    public Optional<Instant> firstRecoveryAfter(Instant time) {
-        return Stream.concat(earlierRecoveries.stream(), recoveredAt.stream())
-                .filter(time::isBefore)
-                .findFirst();
-    }
-
     public JsonObject toJson() {
         JsonArray handled = handlersJson();
         JsonArray fitting = fitting(
@@ -87,17 +79,11 @@ public record NodeReport(
                 .put("startedAt", startedAt.toString())
                 .put("configuredAt", configuredAt.toString())
                 .put("recoveredAt", recoveredAt.map(Instant::toString).orElse(null))
-                .put(
-                        "earlierRecoveries",
-                        new JsonArray(earlierRecoveries.stream()
-                                .map(Instant::toEpochMilli)
-                                .toList()))
                 .put("problems", fitting)
                 .put("kinds", new JsonArray(List.copyOf(kinds)))
                 .put("unknownKinds", new JsonArray(List.copyOf(unknown)))
                 .put("handlers", handled)
-                .put("missed", byJob(missed, "at"))
-                .put("startFaults", byJob(startFaults, "fault"))
+                .put("startFaults", startFaultsJson())
                 .put("removedJobs", fitting(removedJobs.stream().map(RemovedJob::toJson), MAX_LIST_BYTES));
     }
 
@@ -110,11 +96,10 @@ public record NodeReport(
         return all.toBuffer().length() <= MAX_HANDLER_BYTES ? all : new JsonArray(List.copyOf(NodeProfile.ANY_HANDLER));
     }
 
-    private static JsonArray byJob(Map<String, ?> values, String field) {
+    private JsonArray startFaultsJson() {
         return fitting(
-                values.entrySet().stream()
-                        .map(entry -> JsonObject.of(
-                                "job", entry.getKey(), field, entry.getValue().toString())),
+                startFaults.entrySet().stream()
+                        .map(entry -> JsonObject.of("job", entry.getKey(), "fault", entry.getValue())),
                 MAX_LIST_BYTES);
     }
 
@@ -157,9 +142,6 @@ public record NodeReport(
                 fields.instant("startedAt").orElse(Instant.EPOCH),
                 fields.instant("configuredAt").orElse(Instant.EPOCH),
                 fields.instant("recoveredAt"),
-                fields.list("earlierRecoveries", Number.class).stream()
-                        .map(millis -> Instant.ofEpochMilli(millis.longValue()))
-                        .toList(),
                 fields.list("problems", JsonObject.class).stream()
                         .flatMap(problem -> Problem.fromJson(problem).stream())
                         .toList(),

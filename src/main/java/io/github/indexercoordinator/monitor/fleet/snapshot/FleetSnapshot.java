@@ -50,6 +50,11 @@ public record FleetSnapshot(
         Map<String, Silence> silences,
         List<JobStatus> removed) {
 
+    public FleetSnapshot withJobs(List<JobStatus> changed) {
+        return new FleetSnapshot(
+                at, configuration, database, stores, changed, sharedLocks, nodes, observer, skipped, silences, removed);
+    }
+
     public FleetSnapshot withRemoved(List<JobStatus> running) {
         // A reload during the read may have removed a job that this snapshot still has.
         List<JobStatus> unconfigured = running.stream()

@@ -41,6 +41,11 @@ public record JobStatus(
         return new JobStatus(settings, lock, runs, due, missedAt, Optional.of(reason));
     }
 
+    /** This status with further ledger fields, on which its runs and due time must not depend. */
+    public JobStatus including(Ledger fields) {
+        return new JobStatus(settings, lock.withLedger(lock.ledger().merge(fields)), runs, due, missedAt, readError);
+    }
+
     public String name() {
         return settings.id();
     }
