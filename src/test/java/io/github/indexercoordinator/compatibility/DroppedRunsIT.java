@@ -1,0 +1,184 @@
+package io.github.indexercoordinator.compatibility;
+
+import static io.github.indexercoordinator.testing.Eventually.answer;
+import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.indexercoordinator.compatibility.TestStores.Setup;
+import io.github.indexercoordinator.lock.Ledger;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.OutageMarks;
+import io.github.indexercoordinator.testing.FaultProxy;
+import io.github.indexercoordinator.testing.MariadbProcess;
+import io.github.indexercoordinator.testing.NotificationSink;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The runs that an outage has dropped stay listed across a restart, an upgrade and a rollback. */
+@Tag("slow")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class DroppedRunsIT {
+    @AutoClose
+    private final TestStores stores = new TestStores();
+
+    @AutoClose("shutdownNow")
+    private final ExecutorService clients = Executors.newFixedThreadPool(100);
+
+    private final List<FaultProxy> links = new ArrayList<>();
+    private final List<JarNode> nodes = new ArrayList<>();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void stopEverything() throws IOException {
+        nodes.forEach(JarNode::stop);
+        for (FaultProxy link : links) {
+            link.close();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS", "MYSQL", "BOTH"})
+    void thousandDroppedRunsSurviveACrash(Setup setup) throws Exception {
+        List<String> jobs = IntStream.range(0, 1000).mapToObj(i -> "job" + i).toList();
+        LockOperations locks = connect(setup);
+        JarNode node = start("web1", Release.CURRENT_JAR, throughLinks(setup) + define(jobs));
+
+        dropTriggers(node, jobs);
+        pollSlowly("every store has every miss", () -> areStored(locks, jobs));
+        node.kill();
+        node.start(Release.CURRENT_JAR);
+
+        pollSlowly("all are listed", () -> missedRuns(node).size() == jobs.size());
+        assertThat(answer(locks.status("job0")).ledger().fence()).isZero();
+        node.trigger("job0", "by-hand");
+        node.awaitDone("job0", "by-hand");
+        pollSlowly("only that job is made up for", () -> missedRuns(node).size() == jobs.size() - 1);
+    }
+
+    @Test
+    void runThatTheLastReleaseDroppedSurvivesItsUpgrade() throws Exception {
+        LockOperations locks = connect(Setup.MYSQL);
+        String settings = throughLinks(Setup.MYSQL) + define(List.of("a"));
+        JarNode old = start("web1", Release.LAST.jar(), settings);
+        start("web2", Release.CURRENT_JAR, settings);
+
+        dropTriggers(old, List.of("a"));
+        pollSlowly("the new node has copied the miss", () -> areStored(locks, List.of("a")));
+        old.start(Release.CURRENT_JAR);
+
+        pollSlowly("it is still listed", () -> missedRuns(old).equals(List.of("missed-run a")));
+    }
+
+    @Test
+    void lastReleaseKeepsAMissAndAnnouncesNoRecovery() throws Exception {
+        try (NotificationSink webhook = new NotificationSink()) {
+            LockOperations locks = connect(Setup.MYSQL);
+            Optional<Instant> anHourAgo = Optional.of(Instant.now().minus(Duration.ofHours(1)));
+            Ledger miss = OutageMarks.mark(Ledger.NONE, new OutageMarks.Miss(anHourAgo.get(), anHourAgo));
+            answer(OutageMarks.store(locks.stores(), answer(locks.status("a")), miss));
+            String notify = "notify: { targets: [{ webhook: '%s' }] }\n".formatted(webhook.url("/hook"));
+            JarNode node = start("web1", Release.CURRENT_JAR, stores.yaml(Setup.MYSQL) + notify + define(List.of("a")));
+            pollSlowly("the miss is notified", () -> !webhook.requests("/hook").isEmpty());
+
+            node.start(Release.LAST.jar());
+            pollSlowly("the alert is withdrawn", () -> webhook.requests("/hook").size() > 1);
+            JsonObject ended = webhook.requests("/hook")
+                    .get(1)
+                    .body()
+                    .getJsonArray("problems")
+                    .getJsonObject(0);
+            assertThat(ended.getMap()).containsEntry("kind", "missed-run").containsEntry("resolution", "removed");
+            node.command("pause", "a");
+            node.command("resume", "a");
+
+            node.start(Release.CURRENT_JAR);
+            pollSlowly("it is listed again", () -> missedRuns(node).equals(List.of("missed-run a")));
+        }
+    }
+
+    private LockOperations connect(Setup setup) throws Exception {
+        return stores.connect(stores.yaml(setup)).stores().operations();
+    }
+
+    private String throughLinks(Setup setup) throws Exception {
+        String yaml = stores.yaml(setup);
+        if (setup.hasRedis()) {
+            yaml = throughLink(yaml, stores.redisServer().port());
+        }
+        if (setup.hasMysql()) {
+            yaml = throughLink(yaml, MariadbProcess.shared().port());
+        }
+        return yaml;
+    }
+
+    private String throughLink(String yaml, int port) throws IOException {
+        FaultProxy link = new FaultProxy("127.0.0.1", port);
+        links.add(link);
+        return yaml.replace(":" + port, ":" + link.port());
+    }
+
+    private static String define(List<String> jobs) {
+        return "defaults: { directory: ., command: ['true'], onInterrupt: repeat }\n"
+                + "indexers: { %s: {} }\n".formatted(String.join(": {}, ", jobs));
+    }
+
+    private JarNode start(String name, Path jar, String settings) throws Exception {
+        JarNode node = new JarNode(name, folder, settings);
+        nodes.add(node);
+        node.start(jar);
+        return node;
+    }
+
+    private void dropTriggers(JarNode node, List<String> jobs) throws Exception {
+        for (FaultProxy link : links) {
+            link.refuse(true);
+            link.reset();
+        }
+        List<Callable<Integer>> requests = jobs.stream()
+                .<Callable<Integer>>map(job ->
+                        () -> node.http("POST", "/api/triggers/" + job, "").statusCode())
+                .toList();
+        for (var status : clients.invokeAll(requests)) {
+            assertThat(status.get()).isEqualTo(503);
+        }
+        links.forEach(link -> link.refuse(false));
+    }
+
+    private static boolean areStored(LockOperations locks, List<String> jobs) {
+        for (String job : jobs) {
+            LockStatus status = answer(locks.status(job));
+            if (OutageMarks.missIn(status.ledger()).isEmpty() || OutageMarks.areUnstored(status, status.ledger())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static List<String> missedRuns(JarNode node) throws Exception {
+        return node.problems().stream()
+                .filter(problem -> problem.startsWith("missed-run"))
+                .toList();
+    }
+}
