@@ -4,6 +4,7 @@ import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.indexercoordinator.compatibility.TestStores.Setup;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockOperations;
@@ -144,6 +145,7 @@ final class DroppedRunsIT {
                 + "indexers: { %s: {} }\n".formatted(String.join(": {}, ", jobs));
     }
 
+    @CanIgnoreReturnValue
     private JarNode start(String name, Path jar, String settings) throws Exception {
         JarNode node = new JarNode(name, folder, settings);
         nodes.add(node);

@@ -76,7 +76,7 @@ final class RepeatedOutagesTest {
             fleet.store().age = Duration.ofSeconds(seconds);
             fleet.advanceSeconds(10);
         }
-        fleet.store().age = Duration.ofSeconds(600);
+        fleet.store().age = Duration.ofMinutes(10);
 
         fleet.advanceSeconds(100);
         assertThat(shop.messages()).doesNotContain("opened overdue a");
