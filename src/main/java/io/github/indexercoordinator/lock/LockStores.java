@@ -151,6 +151,24 @@ public record LockStores(List<Member> members, int quorum) {
         return enough(reliable) || reliable.stream().anyMatch(this::required);
     }
 
+    /**
+     * The stores whose outage, or whose wait after a data loss, prevents every new lease with this TTL. Empty if the
+     * stores that are up can grant one.
+     */
+    public List<LockStore> withholdingGrants(Collection<LockStore> up, Duration ttl) {
+        if (enough(up) && grantor().stream().allMatch(up::contains) && mayGrant(up, ttl)) {
+            return List.of();
+        }
+        List<LockStore> unreliable = members.stream()
+                .map(Member::store)
+                .filter(store -> !up.contains(store) || !knowsAllLeases(store, ttl))
+                .toList();
+        List<LockStore> needed = unreliable.stream()
+                .filter(store -> required(store) || grantor().equals(Optional.of(store)))
+                .toList();
+        return needed.isEmpty() ? unreliable : needed;
+    }
+
     /** The time until the next restarted store grants leases again; empty if none is waiting. */
     public Optional<Duration> restartWaitLeft(Duration ttl) {
         return members.stream()

@@ -22,6 +22,8 @@ public final class SilenceableStore implements LockStore {
 
     /** Whether every read and write fails, as if the store were unreachable. */
     public volatile boolean unreachable;
+    /** The error of a read or write while the store is unreachable. */
+    public volatile String error = "no answer";
     /** Whether writes fail while reads still work, as during a backup lock. */
     public volatile boolean refusesWrites;
     /** Whether writes are applied but their replies are lost. */
@@ -158,7 +160,7 @@ public final class SilenceableStore implements LockStore {
 
     private Future<View> unlessUnreachable(Supplier<Future<View>> answer) {
         requests.incrementAndGet();
-        return unreachable ? Future.failedFuture("no answer") : answer.get().map(this::shown);
+        return unreachable ? Future.failedFuture(error) : answer.get().map(this::shown);
     }
 
     private View shown(View view) {

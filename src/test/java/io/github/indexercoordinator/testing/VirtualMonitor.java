@@ -19,6 +19,7 @@ import io.github.indexercoordinator.store.LedgerCache;
 import io.github.indexercoordinator.store.RedisConnections;
 import io.github.indexercoordinator.store.StoreHealth;
 import io.github.indexercoordinator.store.records.SharedRecords;
+import io.github.indexercoordinator.time.BootClock;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -74,7 +75,7 @@ public final class VirtualMonitor {
             LiveConfiguration live,
             LockOperations locks,
             SharedRecords records,
-            VirtualTime time,
+            BootClock time,
             InstantSource wallClock) {
         FleetSources sources = new FleetSources(
                 locks,

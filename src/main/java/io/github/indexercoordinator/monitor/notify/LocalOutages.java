@@ -104,8 +104,14 @@ final class LocalOutages {
         return report.problems().stream().anyMatch(problem -> problem.is(ProblemKind.STORE_DOWN) && !problem.quiet());
     }
 
-    /** Whether a follower without a quorum has waited long enough to report the outage itself. */
+    /**
+     * Whether a follower without a quorum has waited long enough to report the outage itself. A node that has never had
+     * a quorum does not wait, because it may be the restarted sender, and may soon be restarted again.
+     */
     boolean hasWaitedForSender(Instant now) {
+        if (!delay.hadQuorum()) {
+            return true;
+        }
         return waitingSince
                 .filter(since -> !now.isBefore(since.plus(FOLLOWER_WAIT)))
                 .isPresent();

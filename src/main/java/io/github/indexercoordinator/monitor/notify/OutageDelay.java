@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
@@ -32,8 +33,11 @@ final class OutageDelay {
     /** The current and the recent outages, the newest first. */
     private final List<Outage> outages = new ArrayList<>();
 
+    private boolean hadQuorum;
+
     /** Returns the report, with outages marked as quiet (only displayed) if they should not be notified yet. */
     HealthReport apply(HealthReport report, Instant now) {
+        hadQuorum |= !report.quorumLost();
         outages.removeIf(outage -> outage.ended && now.isAfter(outage.seenAt.plus(REPEATED_WITHIN)));
         List<Problem> problems = new ArrayList<>();
         List<Outage> listed = new ArrayList<>();
@@ -53,6 +57,11 @@ final class OutageDelay {
         }
         listed.forEach(outage -> problems.add(present(outage)));
         return report.withProblems(problems);
+    }
+
+    /** Whether this node has ever reached enough stores to learn of a sender. */
+    boolean hadQuorum() {
+        return hadQuorum;
     }
 
     /** The start of the oldest current outage that began after this time. */
@@ -75,7 +84,7 @@ final class OutageDelay {
         Outage outage = earlier.stream()
                 .findFirst()
                 .filter(last -> !last.ended || start.isBefore(last.seenAt))
-                .orElseGet(() -> add(new Outage(problem, start)));
+                .orElseGet(() -> add(new Outage(problem, start, hadQuorum ? LASTING : AlertDelays.OUTAGE_AT_START)));
         if (!outage.confirmed && !problem.quiet()) {
             outage.repeated = completesSeries(earlier, now);
             outage.confirmed = true;
@@ -121,6 +130,7 @@ final class OutageDelay {
     /** One uninterrupted outage of one store. Its times come from this node's clock. */
     private static final class Outage {
         final Instant start;
+        final Duration notifiedAfter;
         Problem problem;
         Instant seenAt;
         boolean confirmed;
@@ -128,7 +138,8 @@ final class OutageDelay {
         boolean released;
         boolean ended;
 
-        Outage(Problem problem, Instant start) {
+        Outage(Problem problem, Instant start, Duration notifiedAfter) {
+            this.notifiedAfter = notifiedAfter;
             this.problem = problem;
             this.start = start;
             this.seenAt = start;
@@ -147,7 +158,7 @@ final class OutageDelay {
             if (released || repeated) {
                 return true;
             }
-            return confirmed && hasLasted(LASTING);
+            return confirmed && hasLasted(notifiedAfter);
         }
 
         Problem release() {

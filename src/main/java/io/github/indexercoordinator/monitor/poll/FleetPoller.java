@@ -87,7 +87,7 @@ final class FleetPoller {
         this.sources = sources;
         this.node = node;
         this.clock = clock;
-        stores = new StoreProbe(sources, clock);
+        stores = new StoreProbe(sources, clock, live::current);
         registry = new MemberRegistry(sources);
         settings = new SettingsExchange(sources.records());
         expectations = new Expectations(sources.records());

@@ -33,7 +33,7 @@ public final class FleetReader {
     public FleetReader(Configuration configuration, FleetSources sources) {
         this.configuration = configuration;
         this.sources = sources;
-        stores = new StoreProbe(sources, clock);
+        stores = new StoreProbe(sources, clock, () -> configuration);
         registry = new MemberRegistry(sources);
     }
 

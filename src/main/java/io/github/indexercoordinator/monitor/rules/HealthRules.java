@@ -94,7 +94,8 @@ public final class HealthRules {
     public static HealthReport evaluate(FleetSnapshot fleet) {
         Results results = new Results();
         ALL.forEach(rule -> rule.check(fleet, results.of(rule.kind())));
-        fleet.nodes().ifPresent(results::addReportedBy);
+        fleet.nodes()
+                .ifPresent(nodes -> results.addReportedBy(nodes, fleet.stores().size() > 1));
         for (String job : jobsOfOtherNodes(fleet)) {
             kinds().forEach(kind -> results.unknown.add(new Problem.Key(kind, job)));
         }
@@ -163,11 +164,13 @@ public final class HealthRules {
         private final Set<String> unknownKinds = new HashSet<>();
         private final Set<Problem.Key> unknown = new HashSet<>();
 
-        void addReportedBy(Membership nodes) {
+        /** A node that is gone may still lack one of several stores. The only store is one that the reader reaches. */
+        void addReportedBy(Membership nodes, boolean hasSeveralStores) {
             nodes.reports().forEach(this::add);
             Stream.concat(nodes.gone().stream(), nodes.uncertain().stream())
                     .flatMap(node -> node.report().stream())
                     .flatMap(report -> report.problems().stream())
+                    .filter(problem -> hasSeveralStores || !problem.is(ProblemKind.STORE_DOWN))
                     .forEach(problem -> unknown.add(problem.key()));
         }
 

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.config.Configuration;
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
@@ -14,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reports a lock store that is unreachable or refuses writes. The problem is critical if triggers are refused, if
+ * Reports a lock store that is unreachable, refuses writes, or fails so often that jobs cannot start. The problem is critical if triggers are refused, if
  * Magento's jobs wait, or if other jobs have waited for an hour. The <em>reader</em> is the node or CLI command that evaluates the rule.
  */
 public final class StoreDownRule implements HealthRule {
@@ -41,6 +42,8 @@ public final class StoreDownRule implements HealthRule {
         for (StoreStatus store : fleet.stores()) {
             if (store.isUp()) {
                 waitSeenFromOutside(store, fleet).ifPresent(findings::report);
+                // A store has not recovered while jobs cannot start. Whether to list that is decided in seenFrom.
+                store.stoppage().ifPresent(stoppage -> findings.unknown(store.name()));
             } else {
                 boolean quiet = fleet.observer().isPresent() && isUnconfirmed(store, fleet.at());
                 findings.report(outage(store, fleet).withQuiet(quiet));
@@ -162,9 +165,27 @@ public final class StoreDownRule implements HealthRule {
                         : "";
                 problems.add(problem(store, Problem.Severity.WARNING, " is unreachable from " + node + effect, "")
                         .withQuiet(isUnconfirmed(store, now)));
+            } else {
+                store.stoppage()
+                        .filter(stoppage -> stoppage.repeated()
+                                && now.isAfter(stoppage.since().plus(AlertDelays.STOPPAGE)))
+                        .ifPresent(stoppage -> problems.add(keepsFailing(store, stoppage.since(), node, stores, now)));
             }
         }
         return problems;
+    }
+
+    /** The problem of a store that is up at the moment, between the outages of a stoppage. */
+    private static Problem keepsFailing(
+            StoreStatus store, Instant since, String node, List<StoreStatus> stores, Instant now) {
+        boolean queuesTriggers = store.isMysql() && !store.required() && stores.size() > 1;
+        boolean isWarning = queuesTriggers && !now.isAfter(since.plus(LONGEST_WAIT));
+        return problem(
+                        store,
+                        isWarning ? Problem.Severity.WARNING : Problem.Severity.CRITICAL,
+                        " keeps restarting or disconnecting from " + node + ", so jobs cannot start",
+                        AVOID_RESTART)
+                .withSince(since);
     }
 
     /**
@@ -182,6 +203,9 @@ public final class StoreDownRule implements HealthRule {
      * only mean that the node is still connecting.
      */
     private static boolean isUnconfirmed(StoreStatus store, Instant now) {
+        if (store.starting()) {
+            return true;
+        }
         return store.since()
                 .map(since -> now.isBefore(since.plus(CONFIRMATION)))
                 .orElse(true);

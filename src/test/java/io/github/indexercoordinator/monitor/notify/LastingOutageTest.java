@@ -196,18 +196,6 @@ final class LastingOutageTest extends OutageFixture {
         assertThat(nodes).flatMap(Node::deliveryFaults).isEmpty();
     }
 
-    @Test
-    void outageBeforeTheFirstElectionIsSentOnceAsEnded() throws Exception {
-        use(Setup.REDIS);
-        stop("redis");
-        startNodes();
-        pass(60);
-        restore("redis");
-        pass(120);
-
-        assertSent("redis", "resolved");
-    }
-
     @ParameterizedTest
     @CsvSource({"REDIS, redis", "BOTH, redis mysql", "REDLOCK, redis-1 redis-2"})
     void followersReportAnOutageWithinTwoMinutesAndOneNodeResolvesIt(Setup setup, String down) throws Exception {
@@ -260,17 +248,18 @@ final class LastingOutageTest extends OutageFixture {
         assertSent("redis", "opened", "resolved", "opened", "resolved");
     }
 
-    @Test
-    void nodeThatStartsDuringTheOutageAddsNoMessage() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"50, opened resolved", "5, opened opened resolved"})
+    void nodeThatStartsDuringTheOutageAddsAMessageOnlyAfterWaiting(int startAt, String statuses) throws Exception {
         start(Setup.REDIS);
         stop("redis");
-        pass(5);
+        pass(startAt);
         startNode("web6");
-        pass(85);
+        pass(90 - startAt);
         restore("redis");
         pass(120);
 
-        assertSent("redis", "opened", "resolved");
+        assertSent("redis", statuses.split(" "));
     }
 
     @Test

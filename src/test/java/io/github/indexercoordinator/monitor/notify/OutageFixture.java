@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +50,8 @@ abstract class OutageFixture {
     final List<Notification> mails = new ArrayList<>();
     final List<Notification> hooks = new ArrayList<>();
     private final Set<String> downStores = new HashSet<>();
+    private final Map<String, Duration> restartedAt = new HashMap<>();
+    private Duration bootedAt = Duration.ZERO;
     private Setup setup = Setup.REDIS;
     Predicate<Problem> wanted = problem -> true;
     Duration remind = Duration.ofDays(1);
@@ -57,8 +60,10 @@ abstract class OutageFixture {
 
     enum Setup {
         REDIS("redis"),
+        MYSQL("mysql"),
         BOTH("redis mysql"),
         REQUIRED_MYSQL("redis mysql"),
+        REQUIRED_REDIS("redis mysql"),
         REDLOCK("redis-1 redis-2 redis-3");
 
         private final String stores;
@@ -80,6 +85,11 @@ abstract class OutageFixture {
         use(chosen);
         startNodes();
         pass(45);
+    }
+
+    /** Lets the hosts boot now. Call it before starting nodes. */
+    void boot() {
+        bootedAt = time.now();
     }
 
     void startNodes() throws Exception {
@@ -111,6 +121,15 @@ abstract class OutageFixture {
         stop(names);
         pass(seconds);
         restore(names);
+    }
+
+    /** An outage after which the stores are empty, and grant no lock for one TTL. */
+    void restart(String names, int seconds) {
+        outage(names, seconds);
+        for (String store : names(names)) {
+            requireNonNull(stores.get(store)).forget();
+            restartedAt.put(store, time.now());
+        }
     }
 
     void pass(int seconds) {
@@ -197,7 +216,7 @@ abstract class OutageFixture {
                 Link link =
                         new Link(new SilenceableStore(store, OutageFixture.this::micros), new FaultyRecordStore(data));
                 links.put(store, link);
-                boolean required = setup == Setup.REQUIRED_MYSQL && store.equals("mysql");
+                boolean required = setup == (store.equals("mysql") ? Setup.REQUIRED_MYSQL : Setup.REQUIRED_REDIS);
                 members.add(new LockStores.Member(link.locks, required, Duration.ZERO));
                 recordStores.add(link.records);
             });
@@ -205,12 +224,13 @@ abstract class OutageFixture {
             if (setup == Setup.REDLOCK) {
                 yaml += "\nredis: { topology: redlock, uris: ['redis://a', 'redis://b', 'redis://c'] }";
             }
-            SharedRecords records = new SharedRecords(recordStores, setup == Setup.REDLOCK ? 2 : 1);
+            int quorum = setup == Setup.REDLOCK ? 2 : 1;
+            SharedRecords records = new SharedRecords(recordStores, quorum);
             monitor = VirtualMonitor.poller(
                     new LiveConfiguration(Fleet.configuration(name, yaml)),
-                    new LockOperations(new LockStores(members)),
+                    new LockOperations(new LockStores(members, quorum)),
                     records,
-                    time,
+                    () -> time.now().minus(bootedAt),
                     clock);
             Channel mail = new Channel(
                     "mail", "mail", /* readByPeople= */ true, 1, message -> receive(mails, message), Optional.empty());
@@ -229,6 +249,8 @@ abstract class OutageFixture {
         }
 
         private void tick() {
+            restartedAt.forEach((store, at) ->
+                    requireNonNull(links.get(store)).locks.age = time.now().minus(at));
             if (--secondsToPoll <= 0) {
                 report = Optional.of(answer(monitor.evaluate()));
                 secondsToPoll = POLL_SECONDS;
@@ -248,6 +270,10 @@ abstract class OutageFixture {
 
         void lose(String names) {
             setDown(names, true);
+        }
+
+        void setError(String error) {
+            links.values().forEach(link -> link.locks.error = error);
         }
 
         void regain(String names) {
