@@ -2,6 +2,7 @@ package io.github.indexercoordinator.simulation;
 
 import io.github.indexercoordinator.simulation.due.DueAction;
 import io.github.indexercoordinator.simulation.due.History;
+import io.github.indexercoordinator.simulation.due.RecurringFault;
 import io.github.indexercoordinator.simulation.due.Scenario;
 import io.github.indexercoordinator.simulation.due.Topology;
 import java.util.Comparator;
@@ -29,7 +30,7 @@ public record Plan(String fleet, long seed, int timing, List<Step> steps) {
 
     static Plan random(String fleet, long seed) {
         List<Step> steps = Topology.of(fleet)
-                .map(topology -> Scenario.steps(topology, seed))
+                .map(topology -> Scenario.steps(topology, RecurringFault.of(fleet), seed))
                 .orElseGet(() -> RandomSteps.of(Fleet.of(fleet), seed));
         return new Plan(fleet, seed, 0, steps);
     }

@@ -55,7 +55,7 @@ public final class Simulate {
         return Stream.concat(
                         Stream.concat(Fleet.ALL.stream(), Fleet.SCRIPTED.stream())
                                 .map(Fleet::name),
-                        Arrays.stream(Topology.values()).map(Topology::fleet))
+                        Arrays.stream(Topology.values()).flatMap(topology -> topology.fleets().stream()))
                 .toList();
     }
 

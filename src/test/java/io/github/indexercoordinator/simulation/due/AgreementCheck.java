@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Checks that, two TTLs after the faults have ended, every store has all data that any store had when they ended. */
 final class AgreementCheck {
-    static final long CHECKED_AT = StoreFaults.END + 2 * MINUTE;
+    final long checkedAt;
 
     private final History history;
     private final List<Connection> connections;
@@ -26,13 +26,14 @@ final class AgreementCheck {
 
     AgreementCheck(History history) {
         this.history = history;
+        checkedAt = history.faultsEnd + 2 * MINUTE;
         connections = history.stores.connect(new Host(history.world, "checker"), Connection.Role.POLLS);
         locks = new LockOperations(history.stores.lockStores(connections));
     }
 
     void plan() {
-        history.world.at(StoreFaults.END + SECOND, this::remember);
-        history.world.at(CHECKED_AT, this::check);
+        history.world.at(history.faultsEnd + SECOND, this::remember);
+        history.world.at(checkedAt, this::check);
     }
 
     private void remember() {
@@ -43,7 +44,7 @@ final class AgreementCheck {
 
     private void check() {
         // Only a running node repairs a store, and a newly started node first waits for lock holders.
-        if (history.liveNodes().stream().noneMatch(node -> node.host.startedAt < CHECKED_AT - MINUTE)) {
+        if (history.liveNodes().stream().noneMatch(node -> node.host.startedAt < checkedAt - MINUTE)) {
             return;
         }
         history.facts.count("comparisons of the stores");

@@ -38,6 +38,8 @@ public enum DueAction implements Step.Action {
     FLUSH("<store> is flushed"),
     EMPTY_RESTART("<store> is down for <time>, and returns empty"),
     SNAPSHOT_RESTART("<store> is down for <time>, and returns with its snapshot"),
+    /** The words are a {@link StoreFaults.Recovery}. */
+    RECURRING_OUTAGE("every <time> for <time>, <store> is down for <time> and <words>"),
     CUT("<node> cannot reach <store> for <time>"),
     FAILOVER("web1 is cut off until the store fails over to its snapshot after <time>; the others follow after <time>");
 

@@ -39,13 +39,10 @@ import java.util.TreeMap;
  * has happened or is reported. A due run that is still open after the delay of the slowest health rule is a fault.
  */
 public final class History {
-    /**
-     * The minimum length of a history. It allows time for the last disruption to end and for false recoveries to
-     * appear.
-     */
-    private static final long SHORTEST = Scenario.LENGTH + 90 * SECOND;
-    /** The maximum length of a history. It covers the hour after which a waiting job is reported. */
-    private static final long LONGEST = SHORTEST + 75 * MINUTE;
+    /** The time after the faults for the last disruption to end and for false recoveries to appear. */
+    private static final long AFTERMATH = 80 * SECOND;
+    /** How much longer a history can last. It covers the hour after which a waiting job is reported. */
+    private static final long LONGEST_EXTENSION = 75 * MINUTE;
 
     final World world;
     final Setup setup;
@@ -59,9 +56,14 @@ public final class History {
 
     final Failover failover;
 
+    /** With several stores, every fault has ended by this time. */
+    final long faultsEnd;
+
     /** The latest {@code exec} of each CLI process. */
     final Map<Host, Exec> execs = new LinkedHashMap<>();
 
+    private final StalledJobCheck stalledJobs;
+    private final long shortest;
     private final boolean healthy;
     private final boolean isLong;
     private final Map<String, Node> nodes = new TreeMap<>();
@@ -73,6 +75,11 @@ public final class History {
         setup = Setup.of(topology, plan.steps());
         healthy = plan.has(DueAction.HEALTHY);
         isLong = plan.has(DueAction.LONG);
+        faultsEnd = plan.steps().stream()
+                .filter(step -> step.action() == DueAction.RECURRING_OUTAGE)
+                .mapToLong(step -> step.at() + step.time(1) + step.time(3))
+                .reduce(StoreFaults.END, Math::max);
+        shortest = faultsEnd + AFTERMATH;
         stores = new Stores(world, setup, this::deliver);
         facts = new Facts(stores, new Verdicts(world, findings));
         exclusion = new ExclusionCheck(world, facts, this::settings);
@@ -81,6 +88,7 @@ public final class History {
         waitingSlots = new WaitingSlotCheck(world, facts, pauses);
         problems = new ProblemCheck(world, facts, exclusion, pauses, this::settings, healthy);
         failover = new Failover(this);
+        stalledJobs = new StalledJobCheck(this);
     }
 
     public static void run(Plan plan, Topology topology, World world, Findings findings) {
@@ -96,10 +104,14 @@ public final class History {
         }
         world.at((nextMinute(0) - 1) % tick() + 1, this::onTick);
         world.play(plan, new Performer(this)::perform);
-        long end = SHORTEST;
+        if (plan.has(DueAction.RECURRING_OUTAGE)) {
+            stalledJobs.watchUntil(shortest);
+        }
+        long end = shortest;
         if (stores.areSeveral()) {
-            new AgreementCheck(this).plan();
-            end = AgreementCheck.CHECKED_AT;
+            AgreementCheck agreement = new AgreementCheck(this);
+            agreement.plan();
+            end = agreement.checkedAt;
         }
         world.run(end);
         while (end < deadline() && !isSettled()) {
@@ -120,7 +132,9 @@ public final class History {
     /** Without earlier runs to compare with, an {@code exec} of one job counts as hung after half of the timeout. */
     private long deadline() {
         boolean hanging = facts.any(work -> work.kind == Work.Kind.EXEC_OF_ONE_JOB && work.isRunning());
-        return LONGEST + (hanging ? settings(jobs().get(0)).timeout().toMillis() * MS / 2 : 0);
+        return shortest
+                + LONGEST_EXTENSION
+                + (hanging ? settings(jobs().get(0)).timeout().toMillis() * MS / 2 : 0);
     }
 
     private boolean isSettled() {
@@ -128,7 +142,7 @@ public final class History {
     }
 
     private List<DueRunCheck.Due> unreported() {
-        return dueRuns.uncovered(SHORTEST).stream()
+        return dueRuns.uncovered(shortest).stream()
                 .filter(due -> healthy || !isReported(due))
                 .toList();
     }
@@ -325,6 +339,9 @@ public final class History {
         failover.decided(trigger);
         if (reason.equals("unavailable") && couldUseRedisAlone(node, sentAt)) {
             facts.fault("trigger refused although Redis was up", trigger);
+        }
+        if (reason.equals("unavailable")) {
+            stalledJobs.refused(trigger.job(), sentAt);
         }
         dueRuns.answered(trigger, sentAt, decision);
     }

@@ -61,6 +61,7 @@ final class Performer {
             case FLUSH -> faults.erase(store(step, 0));
             case EMPTY_RESTART -> faults.restart(store(step, 0), step.time(1), faults::erase);
             case SNAPSHOT_RESTART -> faults.restart(store(step, 0), step.time(1), faults::loadSnapshot);
+            case RECURRING_OUTAGE -> repeatOutage(step);
             case CUT -> faults.cutLink(step.text(0), store(step, 1), step.time(2));
             case FAILOVER -> history.failover.start(step.time(0), step.time(1));
         }
@@ -142,6 +143,13 @@ final class Performer {
     private void pauseAndResume(String job, long length) {
         operator.pause(job, Duration.ofMinutes(10));
         world.after(length, () -> operator.resume(job));
+    }
+
+    private void repeatOutage(Step step) {
+        StoreFaults.Recovery recovery = StoreFaults.Recovery.of(step.text(4));
+        for (long delay = 0; delay < step.time(1); delay += Math.max(SECOND, step.time(0))) {
+            world.after(delay, () -> faults.outage(store(step, 2), step.time(3), recovery));
+        }
     }
 
     private void startLater(Step step) {

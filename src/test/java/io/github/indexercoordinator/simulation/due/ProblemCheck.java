@@ -95,6 +95,10 @@ final class ProblemCheck {
         return notified.keySet().stream().anyMatch(key -> key.subject().equals(job));
     }
 
+    boolean isOutageNotified() {
+        return notified.keySet().stream().anyMatch(key -> key.kind().equals("store-down"));
+    }
+
     void reported(Host node, HealthReport report) {
         lastHeartbeat.put(node.name, world.now());
         Map<Problem.Key, Long> before = shown.computeIfAbsent(node, first -> new LinkedHashMap<>());

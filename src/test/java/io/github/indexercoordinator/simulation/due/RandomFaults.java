@@ -5,6 +5,7 @@ import static io.github.indexercoordinator.simulation.World.SECOND;
 
 import io.github.indexercoordinator.simulation.Dice;
 import io.github.indexercoordinator.simulation.Step;
+import io.github.indexercoordinator.simulation.due.StoreFaults.Recovery;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -44,6 +45,30 @@ final class RandomFaults {
 
     private long anyLength() {
         return dice.upTo(dice.chance(0.6) ? 20 * SECOND : 2 * MINUTE);
+    }
+
+    /** Makes all stores unreachable at regular intervals, as a proxy or a backup of their host does. */
+    void repeatOutage(long at, long period, long length, long downtime) {
+        boolean restarts = dice.chance(0.3);
+        for (String store : stores) {
+            Recovery recovery = restarts && Store.isRedis(store) ? Recovery.RESTARTED : Recovery.UNCHANGED;
+            steps.accept(DueAction.RECURRING_OUTAGE.at(at, period, length, store, downtime, recovery.words));
+        }
+    }
+
+    /** Makes one store crash at regular intervals. With Redlock, two servers do, together or in turn. */
+    void crashLoop(long at, long period, long length, long downtime) {
+        int first = dice.below(stores.size());
+        crashLoop(stores.get(first), at, period, length, downtime);
+        if (setup.topology == Topology.REDLOCK) {
+            long offset = dice.chance(0.5) ? 0 : dice.upTo(period);
+            crashLoop(stores.get((first + 1) % stores.size()), at + offset, period, length, downtime);
+        }
+    }
+
+    private void crashLoop(String store, long at, long period, long length, long downtime) {
+        Recovery recovery = Store.isRedis(store) ? dice.anyOf(List.of(Recovery.values())) : Recovery.UNCHANGED;
+        steps.accept(DueAction.RECURRING_OUTAGE.at(at, period, length, store, downtime, recovery.words));
     }
 
     void cutLink(long at) {

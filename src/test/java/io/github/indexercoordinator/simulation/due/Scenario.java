@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Chooses the triggers, operator actions and faults of a history. */
 public final class Scenario {
-    /** The period in which all actions and faults start. */
+    /** The period in which all actions and faults start, except in a fleet with a {@link RecurringFault}. */
     static final long LENGTH = 3 * MINUTE;
 
     private static final long DEPLOYMENT_WAIT = 20 * MINUTE;
@@ -42,9 +42,11 @@ public final class Scenario {
         isLong = dice.chance(0.03);
     }
 
-    public static List<Step> steps(Topology topology, long seed) {
+    public static List<Step> steps(Topology topology, Optional<RecurringFault> recurring, long seed) {
         Scenario scenario = new Scenario(topology, seed);
-        if (scenario.healthy) {
+        if (recurring.isPresent()) {
+            scenario.planRecurring(recurring.get());
+        } else if (scenario.healthy) {
             scenario.planHealthy();
         } else if (topology == Topology.ONE_STORE && seed % 6 == 0) {
             scenario.planFailover();
@@ -81,11 +83,7 @@ public final class Scenario {
             add(DueAction.LONG, 0);
         }
         planWork();
-        for (IndexerSettings job : jobs(0)) {
-            if (job.policy().expectEvery().isPresent() && dice.chance(0.3)) {
-                add(DueAction.CRONTAB_ENDS, dice.upTo(LENGTH), job.id());
-            }
-        }
+        endCrontabs(0.3);
         sometimes(2, this::anyExec);
         sometimes(2, this::pause);
         sometimes(1, this::intervene);
@@ -100,6 +98,39 @@ public final class Scenario {
         }
         if (setup.topology != Topology.ONE_STORE) {
             planFaultsOfSeveralStores();
+        }
+    }
+
+    private void endCrontabs(double share) {
+        for (IndexerSettings job : jobs(0)) {
+            if (job.policy().expectEvery().isPresent() && dice.chance(share)) {
+                add(DueAction.CRONTAB_ENDS, dice.upTo(LENGTH), job.id());
+            }
+        }
+    }
+
+    /** Lets the stores fail again and again, and sends one job a trigger during each outage of the first few. */
+    private void planRecurring(RecurringFault fault) {
+        planWork();
+        endCrontabs(0.6);
+        long start = 30 * SECOND + dice.upTo(LENGTH - 30 * SECOND);
+        long downtime = 3 * SECOND + dice.upTo(20 * SECOND);
+        long period;
+        if (fault == RecurringFault.OUTAGES) {
+            period = dice.chance(0.8) ? 310 * SECOND + dice.upTo(9 * MINUTE) : 90 * SECOND + dice.upTo(3 * MINUTE);
+            faults.repeatOutage(start, period, 35 * MINUTE, downtime);
+        } else {
+            period = downtime + 2 * SECOND + dice.upTo(dice.chance(0.4) ? 10 * SECOND : MINUTE);
+            faults.crashLoop(start, period, 4 * MINUTE + dice.upTo(20 * MINUTE), downtime);
+        }
+        String job = anyJob(0);
+        for (int i = dice.below(6); i > 0; i--) {
+            trigger(start + (i - 1) * period + dice.upTo(downtime), job);
+        }
+        if (dice.chance(0.3)) {
+            // The node restarts shortly before an outage, so that it has had time to store what it has missed.
+            long at = start + (1 + dice.below(3)) * period - SECOND;
+            add(dice.chance(0.5) ? DueAction.STOP : DueAction.CRASH, at, anyMachine(), dice.upTo(MINUTE));
         }
     }
 

@@ -6,15 +6,36 @@ import static io.github.indexercoordinator.simulation.World.SECOND;
 import io.github.indexercoordinator.simulation.World;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Injects faults into the lock stores, and into the connections between a store and a single machine. */
 final class StoreFaults {
-    /** With several stores, the time by which every fault has ended. */
+    /** With several stores, the time by which every fault has ended, unless one recurs. */
     static final long END = Scenario.LENGTH + 10 * SECOND;
 
     private final History history;
     private final World world;
     private final Stores stores;
+
+    /** How a store returns from a recurring outage. */
+    enum Recovery {
+        UNCHANGED("returns unchanged"),
+        RESTARTED("restarts with its data"),
+        EMPTY("restarts empty");
+
+        final String words;
+
+        Recovery(String words) {
+            this.words = words;
+        }
+
+        static Recovery of(String words) {
+            return Stream.of(values())
+                    .filter(each -> each.words.equals(words))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
 
     StoreFaults(History history) {
         this.history = history;
@@ -54,6 +75,14 @@ final class StoreFaults {
         });
     }
 
+    void outage(Store store, long length, Recovery recovery) {
+        switch (recovery) {
+            case UNCHANGED -> outage(store, Store.State.DOWN, length);
+            case RESTARTED -> restart(store, length, kept -> {});
+            case EMPTY -> restart(store, length, this::erase);
+        }
+    }
+
     void outage(Store store, Store.State state, long length) {
         outage(store, state, length, () -> {});
     }
@@ -70,7 +99,7 @@ final class StoreFaults {
     }
 
     private void afterFault(long length, Runnable recovery) {
-        world.after(stores.areSeveral() ? Math.min(length, END - world.now()) : length, recovery);
+        world.after(stores.areSeveral() ? Math.min(length, history.faultsEnd - world.now()) : length, recovery);
     }
 
     private void setState(Store store, Store.State state) {

@@ -80,6 +80,15 @@ final class Stores {
         return all.stream().anyMatch(store -> store.redis && store.isReadableFrom(host.machine));
     }
 
+    /** Whether enough stores are up, and have been for this TTL in µs since any restart, for a run to start. */
+    boolean canGrant(long ttl) {
+        long ready = grantor().map(List::of).orElse(all).stream()
+                .filter(store -> store.state() == Store.State.UP)
+                .filter(store -> store.uptime().compareTo(Duration.ofMillis(ttl / MS)) >= 0)
+                .count();
+        return ready >= quorum;
+    }
+
     /** The data losses of all stores, oldest first. */
     List<Store.DataLoss> losses() {
         return all.stream()

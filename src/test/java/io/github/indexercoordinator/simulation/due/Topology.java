@@ -1,7 +1,9 @@
 package io.github.indexercoordinator.simulation.due;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The lock stores of a simulated fleet. */
 public enum Topology {
@@ -23,7 +25,16 @@ public enum Topology {
         return fleet;
     }
 
+    /** That fleet, and those with a {@link RecurringFault}. */
+    public List<String> fleets() {
+        return Stream.concat(
+                        Stream.of(fleet), Arrays.stream(RecurringFault.values()).map(fault -> fault.fleet(this)))
+                .toList();
+    }
+
     public static Optional<Topology> of(String fleet) {
-        return Arrays.stream(values()).filter(each -> each.fleet.equals(fleet)).findFirst();
+        return Arrays.stream(values())
+                .filter(each -> each.fleets().contains(fleet))
+                .findFirst();
     }
 }
