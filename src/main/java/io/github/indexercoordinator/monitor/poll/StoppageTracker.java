@@ -37,6 +37,8 @@ final class StoppageTracker {
     private final Map<LockStore, Duration> firstRestarts = new HashMap<>();
 
     private List<LockStore> blocking = List.of();
+    private List<LockStore> lastUp = List.of();
+    private Duration reconnectedAt = Duration.ZERO;
     private Duration startedAt = Duration.ZERO;
     private Duration unblockedAt = Duration.ZERO;
     private boolean repeated;
@@ -48,16 +50,31 @@ final class StoppageTracker {
 
     /** Takes the result of a probe into account. */
     void update(List<LockStore> up, Configuration configuration) {
-        // A waiting slot starts only after the other nodes have had a heartbeat's time to reconnect.
-        Duration steady = longest(configuration, IndexerSettings::heartbeat).plus(AlertDelays.STOPPAGE_GAP);
-        if (blocking.isEmpty() && clock.now().minus(unblockedAt).compareTo(steady) >= 0) {
+        Duration ttl = longest(configuration, IndexerSettings::ttl);
+        if (!lastUp.containsAll(up)) {
+            reconnectedAt = clock.now();
+        }
+        if (!blocking.isEmpty() && blockingStores(lastUp, ttl, configuration).isEmpty()) {
+            setBlocking(List.of()); // A wait has ended since the last probe.
+        }
+        if (isOver(configuration)) {
             involved.clear();
             firstRestarts.clear();
             repeated = false;
         }
-        Duration ttl = longest(configuration, IndexerSettings::ttl);
         setBlocking(blockingStores(up, ttl, configuration));
         blocking.stream().filter(up::contains).forEach(this::noteRestart);
+        lastUp = up;
+    }
+
+    /**
+     * Whether jobs have had time to start. A waiting slot needs a connection that has lasted for a heartbeat. After
+     * repeated faults, the stores must also have granted locks for that long.
+     */
+    private boolean isOver(Configuration configuration) {
+        Duration steady = longest(configuration, IndexerSettings::heartbeat).plus(AlertDelays.STOPPAGE_GAP);
+        Duration since = repeated ? unblockedAt : reconnectedAt;
+        return blocking.isEmpty() && clock.now().minus(since).compareTo(steady) >= 0;
     }
 
     private static Duration longest(Configuration configuration, Function<IndexerSettings, Duration> setting) {

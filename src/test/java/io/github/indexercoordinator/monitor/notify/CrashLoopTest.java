@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that an alert is open for as long as restarts of a store keep jobs from starting. The fleet's only job has no
@@ -133,6 +134,19 @@ final class CrashLoopTest extends OutageFixture {
         pass(120);
 
         assertThat(mails).isEmpty();
+        assertThat(hooks).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30, 63, 75})
+    void shortRestartSoonAfterTheFirstStartCausesNoMessage(int uptime) throws Exception {
+        use(Setup.REDIS);
+        restart("redis", 0);
+        startNodes();
+        pass(uptime);
+        restart("redis", 15);
+        pass(180);
+
         assertThat(hooks).isEmpty();
     }
 

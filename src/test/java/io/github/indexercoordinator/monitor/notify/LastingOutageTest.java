@@ -249,7 +249,7 @@ final class LastingOutageTest extends OutageFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"50, opened resolved", "5, opened opened resolved"})
+    @CsvSource({"55, opened resolved", "5, opened opened resolved"})
     void nodeThatStartsDuringTheOutageAddsAMessageOnlyAfterWaiting(int startAt, String statuses) throws Exception {
         start(Setup.REDIS);
         stop("redis");

@@ -18,7 +18,7 @@ final class OutageAtStartTest extends OutageFixture {
         use(setup);
         stop(down);
         startNode("web1");
-        pass(50);
+        pass(45);
         assertSent(down, "opened");
         restore(down);
         pass(60);
@@ -27,7 +27,7 @@ final class OutageAtStartTest extends OutageFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, connection refused, 95", "600, connection refused, 40", "600, " + LOADING + ", 95"})
+    @CsvSource({"0, connection refused, 95", "600, connection refused, 35", "600, " + LOADING + ", 95"})
     void storeThatStartsBesideTheNodesCausesNoMessage(int uptime, String error, int seconds) throws Exception {
         use(Setup.REDIS);
         stop("redis");
