@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
@@ -18,9 +19,6 @@ import java.util.TreeMap;
  */
 record DeliveryFaults(Map<Kind, Fault> byKind) {
     static final DeliveryFaults NONE = new DeliveryFaults(Map.of());
-
-    /** How long a fault must last to be notified. A shorter outage of a target only delays its messages. */
-    private static final Duration NOTIFIED_AFTER = Duration.ofSeconds(45);
 
     /**
      * How long a {@link Kind#BYPASSED} fault stays listed. The node that failed no longer sends, so no delivery can
@@ -115,7 +113,7 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
                 switch (kind) {
                     case FAILING ->
                         Problem.warning(ProblemKind.NOTIFY_FAILED, fault.subject, failed, test)
-                                .withQuiet(now.isBefore(fault.since.plus(NOTIFIED_AFTER)));
+                                .withQuiet(now.isBefore(fault.since.plus(AlertDelays.DELIVERY_FAULT)));
                     case BYPASSED ->
                         Problem.warning(
                                         ProblemKind.NOTIFY_FAILED,
@@ -135,7 +133,7 @@ record DeliveryFaults(Map<Kind, Fault> byKind) {
                                         fault.subject,
                                         "A mail has not reached all recipients yet: " + fault.error + ".",
                                         "Check the mail server's log. Node " + fault.node + " retries until it stops")
-                                .withQuiet(now.isBefore(fault.since.plus(NOTIFIED_AFTER)));
+                                .withQuiet(now.isBefore(fault.since.plus(AlertDelays.DELIVERY_FAULT)));
                 };
         return problem.withSince(fault.since);
     }

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.notify.Notification.Status;
@@ -19,7 +20,6 @@ import java.util.stream.Collectors;
  * sent yet, and is stored like any other. Not thread-safe.
  */
 final class Grouping {
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
 
     private final Map<Group, Instant> sentAt = new HashMap<>();
 
@@ -61,7 +61,7 @@ final class Grouping {
         }
         // Simultaneous recoveries can appear in successive reports. Without looking ahead, the later ones would wait a
         // minute.
-        Duration ahead = status == Status.RESOLVED ? Incident.SETTLING_TIME : Incident.BATCH_WINDOW;
+        Duration ahead = status == Status.RESOLVED ? AlertDelays.SETTLING_TIME : AlertDelays.BATCH_WINDOW;
         return incidents.dueAt(
                 status,
                 now.plus(ahead),
@@ -72,7 +72,7 @@ final class Grouping {
     /** The problems whose message is due, or about to be, but has to wait. */
     Set<Problem.Key> held(Incidents incidents, Instant now) {
         return incidents.all().stream()
-                .filter(incident -> incident.due(now.plus(Incident.SETTLING_TIME), Duration.ZERO)
+                .filter(incident -> incident.due(now.plus(AlertDelays.SETTLING_TIME), Duration.ZERO)
                         .filter(status -> isHeld(incident, status, incidents, now))
                         .isPresent())
                 .map(incident -> incident.problem().key())
@@ -94,7 +94,7 @@ final class Grouping {
     private Optional<Instant> collectingUntil(Status status, Incident incident, Instant now) {
         return Optional.ofNullable(sentAt.get(Group.of(status, incident.problem())))
                 .filter(sent -> !now.isBefore(sent))
-                .map(sent -> sent.plus(INTERVAL))
+                .map(sent -> sent.plus(AlertDelays.GROUPING))
                 .filter(now::isBefore);
     }
 
@@ -103,7 +103,7 @@ final class Grouping {
      * failed together rarely recover in the same second.
      */
     private static boolean waitsForOtherStore(Incident outage, Incidents all, Instant now) {
-        if (isResolvedDue(outage, now.minus(INTERVAL))) {
+        if (isResolvedDue(outage, now.minus(AlertDelays.GROUPING))) {
             return false;
         }
         return all.all().stream()

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
@@ -21,32 +22,6 @@ import java.util.stream.Stream;
  * it returns soon after it was reported as resolved. Not thread-safe.
  */
 final class Incident {
-    /** Problems that appear within this time are sent together. */
-    static final Duration BATCH_WINDOW = Duration.ofSeconds(2);
-
-    static final Duration FLAP_MEMORY = Duration.ofHours(1);
-
-    private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(5);
-    private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(2);
-
-    /** How long after its end a problem is still sent to a target that has not received it. */
-    private static final Duration SENT_AFTER_END = Duration.ofHours(24);
-
-    /**
-     * How long a problem that has not flapped must be absent to count as resolved. It is longer than {@link
-     * #BATCH_WINDOW}, so a search for the messages that are due within this time also finds pending "opened" messages.
-     */
-    static final Duration SETTLING_TIME = Duration.ofSeconds(5);
-
-    /** How long a problem must be absent to count as resolved, by the number of flaps. */
-    private static final List<Duration> RESOLVE_DELAYS =
-            List.of(SETTLING_TIME, Duration.ofMinutes(1), Duration.ofMinutes(30));
-
-    /**
-     * How long after the last message a drop in severity is ignored, so that a severity that keeps changing is
-     * announced at most this often.
-     */
-    private static final Duration SEVERITY_MEMORY = Duration.ofMinutes(30);
 
     enum Phase {
         /** The target has not received "opened" yet. */
@@ -93,7 +68,7 @@ final class Incident {
     /** Present if {@link Grouping} has held back "opened", until the next message is sent. */
     private Optional<Instant> heldUntil = Optional.empty();
 
-    private Duration retryDelay = FIRST_RETRY_DELAY;
+    private Duration retryDelay = AlertDelays.FIRST_RETRY_DELAY;
     private Instant notBefore;
 
     private Incident(Problem problem, Instant phaseAt, Instant notBefore) {
@@ -111,7 +86,7 @@ final class Incident {
      * of the other stores.
      */
     private static Duration batchWindowOf(Problem problem) {
-        return problem.is(ProblemKind.STORE_DOWN) ? Duration.ZERO : BATCH_WINDOW;
+        return problem.is(ProblemKind.STORE_DOWN) ? Duration.ZERO : AlertDelays.BATCH_WINDOW;
     }
 
     /**
@@ -119,7 +94,7 @@ final class Incident {
      * immediately.
      */
     static Incident occurred(Problem event, Instant now) {
-        return new Incident(event, now.minus(BATCH_WINDOW), now.plus(BATCH_WINDOW));
+        return new Incident(event, now.minus(AlertDelays.BATCH_WINDOW), now.plus(AlertDelays.BATCH_WINDOW));
     }
 
     /**
@@ -140,7 +115,7 @@ final class Incident {
     }
 
     private int flapsAfterReturn() {
-        return Math.min(flaps + 1, RESOLVE_DELAYS.size() - 1);
+        return Math.min(flaps + 1, AlertDelays.RESOLVE_DELAYS.size() - 1);
     }
 
     Problem problem() {
@@ -182,10 +157,10 @@ final class Incident {
 
     /**
      * Whether this incident started, or had a message sent, after the given outage began. An outage's incident is
-     * created about {@link OutageDelay#LASTING} after the outage begins.
+     * created about {@link AlertDelays#LASTING_OUTAGE} after the outage begins.
      */
     boolean hasChangedDuring(Incident outage) {
-        return phaseAt.isAfter(outage.phaseAt.minus(OutageDelay.LASTING));
+        return phaseAt.isAfter(outage.phaseAt.minus(AlertDelays.LASTING_OUTAGE));
     }
 
     /** Whether the target has received "opened", but not yet "resolved". */
@@ -252,7 +227,7 @@ final class Incident {
         }
         if (current.isSilenced() || hasNewFault) {
             announced = Optional.empty();
-        } else if (announced.isPresent() && !hasRisen() && now.isAfter(phaseAt.plus(SEVERITY_MEMORY))) {
+        } else if (announced.isPresent() && !hasRisen() && now.isAfter(phaseAt.plus(AlertDelays.SEVERITY_MEMORY))) {
             announced = Optional.of(current.severity());
         }
     }
@@ -281,7 +256,7 @@ final class Incident {
                 ending.flatMap(Ending::cancelledBy).or(() -> cancelledBy),
                 /* unannounced= */ phase == Phase.NEW));
         if (phase == Phase.NEW
-                && (muted || isTentative(now) || now.isAfter(ending.get().at().plus(SENT_AFTER_END)))) {
+                && (muted || isTentative(now) || now.isAfter(ending.get().at().plus(AlertDelays.SENT_AFTER_END)))) {
             // The incident is closed without a message. It is remembered only if it has flapped before, to keep that
             // count.
             enter(Phase.CLOSED, flaps > 0 ? now : Instant.EPOCH);
@@ -329,7 +304,7 @@ final class Incident {
             return Optional.of(Notification.Status.OPENED);
         }
         if (ending.isPresent()) {
-            return ending.filter(end -> !now.isBefore(end.at().plus(RESOLVE_DELAYS.get(flaps))))
+            return ending.filter(end -> !now.isBefore(end.at().plus(AlertDelays.RESOLVE_DELAYS.get(flaps))))
                     .map(end -> Notification.Status.RESOLVED);
         }
         return muted || remind.isZero() || HealthRules.isPastEvent(problem) || now.isBefore(phaseAt.plus(remind))
@@ -349,13 +324,14 @@ final class Incident {
         if (over.isEmpty() || !isDelayed(now)) {
             return Optional.of(Notification.Status.OPENED);
         }
-        return over.filter(end -> !now.isBefore(end.at().plus(SETTLING_TIME))).map(end -> Notification.Status.RESOLVED);
+        return over.filter(end -> !now.isBefore(end.at().plus(AlertDelays.SETTLING_TIME)))
+                .map(end -> Notification.Status.RESOLVED);
     }
 
     /** Whether "opened" was held, or concerns a store outage and no node could deliver it in time. */
     private boolean isDelayed(Instant now) {
         if (problem.is(ProblemKind.STORE_DOWN)) {
-            return !now.isBefore(phaseAt.plus(SETTLING_TIME));
+            return !now.isBefore(phaseAt.plus(AlertDelays.SETTLING_TIME));
         }
         return heldUntil.isPresent();
     }
@@ -382,19 +358,19 @@ final class Incident {
         enter(status == Notification.Status.RESOLVED ? Phase.CLOSED : Phase.OPEN, now);
         announced = Optional.of(sent.severity());
         ending = ending.map(end -> new Ending(end.at(), end.resolution(), end.cancelledBy(), /* unannounced= */ false));
-        retryDelay = FIRST_RETRY_DELAY;
+        retryDelay = AlertDelays.FIRST_RETRY_DELAY;
         notBefore = now;
     }
 
     /** Whether the last attempt has failed, and a message is still waiting for its retry. */
     boolean awaitsRetry(Instant now) {
-        return retryDelay.compareTo(FIRST_RETRY_DELAY) > 0
+        return retryDelay.compareTo(AlertDelays.FIRST_RETRY_DELAY) > 0
                 && due(Collections.max(List.of(now, notBefore)), Duration.ZERO).isPresent();
     }
 
     void undelivered(Instant now) {
         notBefore = now.plus(retryDelay);
-        retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), MAX_RETRY_DELAY));
+        retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), AlertDelays.MAX_RETRY_DELAY));
     }
 
     private void enter(Phase next, Instant at) {
@@ -404,7 +380,7 @@ final class Incident {
     }
 
     boolean isObsolete(Instant now) {
-        return phase == Phase.CLOSED && now.isAfter(phaseAt.plus(FLAP_MEMORY));
+        return phase == Phase.CLOSED && now.isAfter(phaseAt.plus(AlertDelays.FLAP_MEMORY));
     }
 
     boolean isTentative(Instant now) {
@@ -437,7 +413,7 @@ final class Incident {
                     .filter(known -> known.name().equals(json.getValue("phase")))
                     .findFirst()
                     .orElse(Phase.NEW);
-            incident.flaps = Math.max(0, Math.min(count.intValue(), RESOLVE_DELAYS.size() - 1));
+            incident.flaps = Math.max(0, Math.min(count.intValue(), AlertDelays.RESOLVE_DELAYS.size() - 1));
             incident.muted = problem.isSilenced();
             incident.heldUntil = new JsonFields(json).instant("heldUntil");
             // Earlier releases do not store the announced severity.

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.store.records.SharedRecords;
 import io.vertx.core.Future;
@@ -78,7 +79,7 @@ final class IncidentStore {
             String name = nameOf(incident.problem().key());
             dropped.remove(name);
             Revision revision = new Revision(incident.progress(), now.truncatedTo(ChronoUnit.DAYS));
-            Duration ttl = incident.progress().phase() == Incident.Phase.CLOSED ? Incident.FLAP_MEMORY : TTL;
+            Duration ttl = incident.progress().phase() == Incident.Phase.CLOSED ? AlertDelays.FLAP_MEMORY : TTL;
             if (!incident.isTentative(now) && !revision.equals(saved.get(name))) {
                 writes = writes.compose(previous -> records.put(kind, name, incident.toJson(), ttl))
                         .onSuccess(written -> saved.put(name, revision));

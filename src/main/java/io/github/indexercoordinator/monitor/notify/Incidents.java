@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.Silence;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
@@ -94,7 +95,7 @@ final class Incidents {
         if (dueAt(status, now, remind, incident -> true).isEmpty()) {
             return List.of();
         }
-        return dueAt(status, now.plus(Incident.BATCH_WINDOW), remind, incident -> true);
+        return dueAt(status, now.plus(AlertDelays.BATCH_WINDOW), remind, incident -> true);
     }
 
     /** The selected problems for which a message with this status is due at the given time, most severe first. */

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.rules.HealthReport;
@@ -20,20 +21,6 @@ import java.util.function.Predicate;
  * incidents include it. Not thread-safe.
  */
 final class LocalOutages {
-    /**
-     * How long a follower waits for the last sender to report an outage. An outage of up to 90 s is thus reported by
-     * only one node, and a longer one can still be detected and delivered within two minutes.
-     */
-    private static final Duration FOLLOWER_WAIT = Duration.ofSeconds(100);
-
-    /** The time allowed for the last sender to reconnect and reclaim its role, which expired during the outage. */
-    static final Duration SENDER_RETURN_TIME = Duration.ofSeconds(15);
-
-    /**
-     * How long after the quorum returns a follower concludes that no sender will report an outage. Includes time for an
-     * election, in case the last sender does not return.
-     */
-    private static final Duration TAKEOVER_WAIT = SENDER_RETURN_TIME.plusSeconds(10);
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(4);
 
@@ -77,7 +64,7 @@ final class LocalOutages {
             if (waitingSince.isEmpty()) {
                 // The wait counts from the first store's failure, which may be a little earlier, because the sender may
                 // have died with that store.
-                waitingSince = Optional.of(delay.firstStartAfter(now.minus(OutageDelay.LONGEST_DELAY))
+                waitingSince = Optional.of(delay.firstStartAfter(now.minus(AlertDelays.JOINT_OUTAGE))
                         .orElse(now));
             }
         }
@@ -113,7 +100,7 @@ final class LocalOutages {
             return true;
         }
         return waitingSince
-                .filter(since -> !now.isBefore(since.plus(FOLLOWER_WAIT)))
+                .filter(since -> !now.isBefore(since.plus(AlertDelays.FOLLOWER_WAIT)))
                 .isPresent();
     }
 
@@ -184,7 +171,7 @@ final class LocalOutages {
     }
 
     private boolean isAbandoned(Incident own, Instant now) {
-        Instant limit = now.minus(TAKEOVER_WAIT);
+        Instant limit = now.minus(AlertDelays.TAKEOVER_WAIT);
         if (quorumLostAt.isAfter(limit)) {
             return false;
         }

@@ -16,19 +16,6 @@ import java.util.Optional;
  * outages, because it can be elected to send notifications at any time. Not thread-safe.
  */
 final class OutageDelay {
-    /**
-     * How long an outage must last to be notified. Running jobs and waiting schedule slots survive a shorter outage.
-     */
-    static final Duration LASTING = Duration.ofSeconds(30);
-
-    /**
-     * The longest time, from an outage's start, for which its message waits for another store's outage, so that one
-     * message names both.
-     */
-    static final Duration LONGEST_DELAY = LASTING.plusSeconds(10);
-
-    private static final int REPEATED_COUNT = 3;
-    private static final Duration REPEATED_WITHIN = Duration.ofMinutes(10);
 
     /** The current and the recent outages, the newest first. */
     private final List<Outage> outages = new ArrayList<>();
@@ -38,7 +25,7 @@ final class OutageDelay {
     /** Returns the report, with outages marked as quiet (only displayed) if they should not be notified yet. */
     HealthReport apply(HealthReport report, Instant now) {
         hadQuorum |= !report.quorumLost();
-        outages.removeIf(outage -> outage.ended && now.isAfter(outage.seenAt.plus(REPEATED_WITHIN)));
+        outages.removeIf(outage -> outage.ended && now.isAfter(outage.seenAt.plus(AlertDelays.SERIES_WINDOW)));
         List<Problem> problems = new ArrayList<>();
         List<Outage> listed = new ArrayList<>();
         for (Problem problem : report.problems()) {
@@ -84,7 +71,8 @@ final class OutageDelay {
         Outage outage = earlier.stream()
                 .findFirst()
                 .filter(last -> !last.ended || start.isBefore(last.seenAt))
-                .orElseGet(() -> add(new Outage(problem, start, hadQuorum ? LASTING : AlertDelays.OUTAGE_AT_START)));
+                .orElseGet(() -> add(new Outage(
+                        problem, start, hadQuorum ? AlertDelays.LASTING_OUTAGE : AlertDelays.OUTAGE_AT_START)));
         if (!outage.confirmed && !problem.quiet()) {
             outage.repeated = completesSeries(earlier, now);
             outage.confirmed = true;
@@ -104,9 +92,9 @@ final class OutageDelay {
         }
         long unsent = earlier.stream()
                 .filter(outage -> outage.confirmed && !outage.released)
-                .filter(outage -> outage.start.isAfter(now.minus(REPEATED_WITHIN)))
+                .filter(outage -> outage.start.isAfter(now.minus(AlertDelays.SERIES_WINDOW)))
                 .count();
-        return unsent + 1 >= REPEATED_COUNT;
+        return unsent + 1 >= AlertDelays.SERIES_COUNT;
     }
 
     private Problem present(Outage outage) {
@@ -121,7 +109,7 @@ final class OutageDelay {
      * was already cleared for sending waits too, because the other outage temporarily raises its severity.
      */
     private boolean waitsForOtherStore(Outage outage) {
-        if (!outage.released && outage.hasLasted(LONGEST_DELAY)) {
+        if (!outage.released && outage.hasLasted(AlertDelays.JOINT_OUTAGE)) {
             return false;
         }
         return outages.stream().anyMatch(other -> !other.ended && !other.deservesMessage());
@@ -167,7 +155,7 @@ final class OutageDelay {
                 return problem;
             }
             return problem.withSummary("%s (at least %d outages within %d min)"
-                    .formatted(problem.summary(), REPEATED_COUNT, REPEATED_WITHIN.toMinutes()));
+                    .formatted(problem.summary(), AlertDelays.SERIES_COUNT, AlertDelays.SERIES_WINDOW.toMinutes()));
         }
     }
 }

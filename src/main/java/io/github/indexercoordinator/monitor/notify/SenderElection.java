@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.notify;
 
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.store.records.SharedRecord;
 import io.github.indexercoordinator.store.records.SharedRecords;
@@ -25,8 +26,7 @@ final class SenderElection {
     /** Without this field in the sender's record, a follower of release 1.2 notifies even a short store outage. */
     private static final String NOTIFIES_MISSED_RUNS = "notifiesMissedRuns";
 
-    private static final Duration TTL = Duration.ofSeconds(30);
-    private static final Duration RENEWAL_AGE = TTL.dividedBy(3);
+    private static final Duration RENEWAL_AGE = AlertDelays.SENDER_TTL.dividedBy(3);
 
     /** The TTL of a resigned sender's record, long enough for the other nodes to read it. */
     private static final Duration TTL_AFTER_RESIGNING = Duration.ofSeconds(6);
@@ -95,7 +95,9 @@ final class SenderElection {
             next.put("nextSenders", new JsonArray(self.nextSenders));
         }
         boolean current = own.value().equals(next) && own.age().compareTo(RENEWAL_AGE) < 0;
-        return (current ? Future.succeededFuture(true) : records.replace(KIND, targetId, own.version(), next, TTL))
+        return (current
+                        ? Future.succeededFuture(true)
+                        : records.replace(KIND, targetId, own.version(), next, AlertDelays.SENDER_TTL))
                 .map(kept -> new Result(kept ? Role.SENDER : Role.FOLLOWER, Optional.empty()));
     }
 
@@ -104,7 +106,7 @@ final class SenderElection {
                 ? DeliveryFaults.fromJson(json)
                 : DeliveryFaults.NONE;
         boolean resigned = Boolean.TRUE.equals(other.value().getValue("resigned"));
-        otherExpiresAt = resigned ? now : now.plus(TTL).minus(other.age());
+        otherExpiresAt = resigned ? now : now.plus(AlertDelays.SENDER_TTL).minus(other.age());
         return resigned || (self.accepts && isOfferedToThisNode(other))
                 ? claim(other.version(), faults, Optional.of(faults))
                 : Future.succeededFuture(new Result(Role.FOLLOWER, Optional.of(faults)));
@@ -122,11 +124,11 @@ final class SenderElection {
      */
     Future<Void> preempt(DeliveryFaults faults) {
         otherExpiresAt = Instant.EPOCH;
-        return records.put(KIND, targetId, toJson(faults, /* offered= */ false), TTL);
+        return records.put(KIND, targetId, toJson(faults, /* offered= */ false), AlertDelays.SENDER_TTL);
     }
 
     private Future<Result> claim(long version, DeliveryFaults faults, Optional<DeliveryFaults> stored) {
-        return records.replace(KIND, targetId, version, toJson(faults, /* offered= */ false), TTL)
+        return records.replace(KIND, targetId, version, toJson(faults, /* offered= */ false), AlertDelays.SENDER_TTL)
                 .map(won -> {
                     otherExpiresAt = won ? Instant.EPOCH : otherExpiresAt;
                     return new Result(won ? Role.NEW_SENDER : Role.FOLLOWER, stored);

@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.notify;
 
 import io.github.indexercoordinator.event.LogLine;
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.Silences;
@@ -38,14 +39,6 @@ final class TargetNotifier {
      * target, which a different node could not overcome either.
      */
     private static final int FAILURES_BEFORE_HANDOFF = 2;
-
-    /**
-     * The minimum time for which the sender's role stays on offer. Every other node holds an election within this time.
-     */
-    private static final Duration OFFER_TIME = Duration.ofSeconds(10);
-
-    /** After a failed delivery, a node does not accept an offered role for this long. */
-    private static final Duration REST_AFTER_FAILURE = Duration.ofMinutes(2);
 
     private final Channel channel;
     private final SenderElection election;
@@ -138,7 +131,7 @@ final class TargetNotifier {
     private void prepareElectionAfterOutage(HealthReport report, Instant now) {
         electedAt = Instant.EPOCH;
         if (!sender && LocalOutages.listsOutage(report)) {
-            election.awaitLastSender(now.plus(LocalOutages.SENDER_RETURN_TIME));
+            election.awaitLastSender(now.plus(AlertDelays.SENDER_RETURN_TIME));
         }
     }
 
@@ -226,7 +219,7 @@ final class TargetNotifier {
      */
     private Future<Void> sendAtOnce(Predicate<Problem> selected) {
         Instant now = clock.instant();
-        Instant settled = now.plus(Incident.SETTLING_TIME);
+        Instant settled = now.plus(AlertDelays.SETTLING_TIME);
         Future<Void> sent = store.save(now).otherwiseEmpty();
         for (Notification.Status status : Notification.Status.values()) {
             List<Notification.Item> due = store.incidents().due(status, settled, Duration.ZERO).stream()
@@ -311,7 +304,7 @@ final class TargetNotifier {
         if (Duration.between(electedAt, now).abs().compareTo(ELECTION_INTERVAL) < 0) {
             return Future.succeededFuture();
         }
-        boolean rested = now.isAfter(failedAt.plus(REST_AFTER_FAILURE));
+        boolean rested = now.isAfter(failedAt.plus(AlertDelays.REST_AFTER_FAILURE));
         return election.elect(new SenderElection.Candidate(faults, offering, rested, nextSenders), now)
                 .compose(result -> {
                     result.stored().ifPresent(stored -> faults = stored);
@@ -419,7 +412,7 @@ final class TargetNotifier {
         Duration wait = DeliveryException.retryAfterOf(cause);
         if (wait.isZero() && !quorumLost && ++failures >= FAILURES_BEFORE_HANDOFF) {
             setOffering(true);
-            wait = OFFER_TIME;
+            wait = AlertDelays.OFFER_TIME;
         }
         notBefore = failedAt.plus(wait);
     }

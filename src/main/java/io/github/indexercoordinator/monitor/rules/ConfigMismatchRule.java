@@ -1,6 +1,7 @@
 package io.github.indexercoordinator.monitor.rules;
 
 import io.github.indexercoordinator.config.host.ServiceAdvice;
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
@@ -8,7 +9,6 @@ import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.monitor.fleet.members.SettingDigests;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -21,8 +21,6 @@ import java.util.stream.Collectors;
  * differs. A draining node cannot reload, so it is not reported if its differences are known to be harmless.
  */
 final class ConfigMismatchRule extends NodeRule {
-    /** Configurations are expected to differ during a rolling reload or restart. */
-    private static final Duration ROLLOUT = Duration.ofMinutes(10);
 
     private static final int KEYS_NAMED = 5;
 
@@ -55,7 +53,7 @@ final class ConfigMismatchRule extends NodeRule {
                 }
                 Problem problem = differsFromNode(node, reference.get(), nodes);
                 findings.report(lastChange
-                        .map(at -> problem.withSince(at).withQuiet(fleet.at().isBefore(at.plus(ROLLOUT))))
+                        .map(at -> problem.withSince(at).withQuiet(fleet.at().isBefore(at.plus(AlertDelays.ROLLOUT))))
                         .orElse(problem));
             } else if (fileIsNew && !isHarmlessDrain(node, file, nodes)) {
                 findings.report(differsFromFile(node, file, nodes));

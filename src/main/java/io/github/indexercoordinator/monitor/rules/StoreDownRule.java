@@ -7,7 +7,6 @@ import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,15 +18,6 @@ import java.util.stream.Stream;
  * Magento's jobs wait, or if other jobs have waited for an hour. The <em>reader</em> is the node or CLI command that evaluates the rule.
  */
 public final class StoreDownRule implements HealthRule {
-
-    /**
-     * How long an outage must last to be confirmed. One slow reply or a reconnect is not an outage, so a second probe
-     * must fail too.
-     */
-    private static final Duration CONFIRMATION = Duration.ofSeconds(2);
-
-    /** How long runs may wait for MySQL before that is critical. A backup can lock the tables for many minutes. */
-    private static final Duration LONGEST_WAIT = Duration.ofHours(1);
 
     private static final String DETAILS = ". For details: indexer-coordinator doctor";
     private static final String AVOID_RESTART = ". Restarting a node loses its waiting slots";
@@ -109,7 +99,7 @@ public final class StoreDownRule implements HealthRule {
                         mysql.since().stream(),
                         fleet.liveNodes().stream()
                                 .flatMap(node -> reported(node, mysql).flatMap(Problem::since).stream()))
-                .anyMatch(since -> fleet.at().isAfter(since.plus(LONGEST_WAIT)));
+                .anyMatch(since -> fleet.at().isAfter(since.plus(AlertDelays.CRITICAL_MYSQL_WAIT)));
         String effect = fleet.mysqlGrants()
                 ? ", so no run starts" + (magentoWaits ? " and Magento's jobs wait" : "") + " until it is back"
                 : ", so Magento's jobs wait while other jobs run without it";
@@ -179,7 +169,7 @@ public final class StoreDownRule implements HealthRule {
     private static Problem keepsFailing(
             StoreStatus store, Instant since, String node, List<StoreStatus> stores, Instant now) {
         boolean queuesTriggers = store.isMysql() && !store.required() && stores.size() > 1;
-        boolean isWarning = queuesTriggers && !now.isAfter(since.plus(LONGEST_WAIT));
+        boolean isWarning = queuesTriggers && !now.isAfter(since.plus(AlertDelays.CRITICAL_MYSQL_WAIT));
         return problem(
                         store,
                         isWarning ? Problem.Severity.WARNING : Problem.Severity.CRITICAL,
@@ -207,7 +197,7 @@ public final class StoreDownRule implements HealthRule {
             return true;
         }
         return store.since()
-                .map(since -> now.isBefore(since.plus(CONFIRMATION)))
+                .map(since -> now.isBefore(since.plus(AlertDelays.OUTAGE_CONFIRMATION)))
                 .orElse(true);
     }
 
