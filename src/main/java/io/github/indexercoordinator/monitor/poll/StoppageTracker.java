@@ -27,6 +27,9 @@ final class StoppageTracker {
     /** Two readings of the time of one restart differ by less than this. */
     private static final Duration RESTART_TOLERANCE = Duration.ofSeconds(5);
 
+    /** A store can have been down for this long when a probe finds it so. */
+    private static final Duration DETECTION_TIME = Duration.ofSeconds(3);
+
     private final LockStores stores;
     private final BootClock clock;
 
@@ -40,7 +43,6 @@ final class StoppageTracker {
     private List<LockStore> lastUp = List.of();
     private Duration reconnectedAt = Duration.ZERO;
     private Duration startedAt = Duration.ZERO;
-    private Duration unblockedAt = Duration.ZERO;
     private boolean repeated;
 
     StoppageTracker(LockStores stores, BootClock clock) {
@@ -54,10 +56,8 @@ final class StoppageTracker {
         if (!lastUp.containsAll(up)) {
             reconnectedAt = clock.now();
         }
-        if (!blocking.isEmpty() && blockingStores(lastUp, ttl, configuration).isEmpty()) {
-            setBlocking(List.of()); // A wait has ended since the last probe.
-        }
-        if (isOver(configuration)) {
+        if (isOver(ttl, configuration)) {
+            blocking = List.of();
             involved.clear();
             firstRestarts.clear();
             repeated = false;
@@ -68,13 +68,17 @@ final class StoppageTracker {
     }
 
     /**
-     * Whether jobs have had time to start. A waiting slot needs a connection that has lasted for a heartbeat. After
-     * repeated faults, the stores must also have granted locks for that long.
+     * Whether jobs could start before this probe, which includes a wait that has ended since the last one. A waiting slot
+     * needs a connection that has lasted for a heartbeat.
      */
-    private boolean isOver(Configuration configuration) {
+    private boolean isOver(Duration ttl, Configuration configuration) {
         Duration steady = longest(configuration, IndexerSettings::heartbeat).plus(AlertDelays.STOPPAGE_GAP);
-        Duration since = repeated ? unblockedAt : reconnectedAt;
-        return blocking.isEmpty() && clock.now().minus(since).compareTo(steady) >= 0;
+        if (clock.now().minus(reconnectedAt).compareTo(steady) < 0) {
+            return false;
+        }
+        return blocking.isEmpty()
+                || blockingStores(lastUp, ttl.plus(DETECTION_TIME), configuration)
+                        .isEmpty();
     }
 
     private static Duration longest(Configuration configuration, Function<IndexerSettings, Duration> setting) {
@@ -101,8 +105,6 @@ final class StoppageTracker {
             startedAt = clock.now();
         } else if (blocking.isEmpty() && !next.isEmpty()) {
             repeated = true;
-        } else if (!blocking.isEmpty() && next.isEmpty()) {
-            unblockedAt = clock.now();
         }
         blocking = next;
         involved.addAll(next);

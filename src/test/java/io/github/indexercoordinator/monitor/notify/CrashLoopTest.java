@@ -23,6 +23,7 @@ final class CrashLoopTest extends OutageFixture {
         "REDIS, redis, 1, 60, 5, 40",
         "REDIS, redis, 5, 60, 5, 40",
         "REDIS, redis, 5, 60, 28, 58",
+        "REDIS, redis, 5, 60, 1, 60", // Each wait ends just as Redis fails.
         "REDIS, redis, 5, 60, 0, 50", // Failovers that no probe sees as an outage.
         "REDIS, redis, 1, 400, 5, 390",
         "REQUIRED_REDIS, redis, 5, 60, 5, 40",
@@ -138,7 +139,7 @@ final class CrashLoopTest extends OutageFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {30, 63, 75})
+    @ValueSource(ints = {30, 64, 75})
     void shortRestartSoonAfterTheFirstStartCausesNoMessage(int uptime) throws Exception {
         use(Setup.REDIS);
         restart("redis", 0);
