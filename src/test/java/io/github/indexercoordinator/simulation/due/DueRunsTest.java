@@ -7,6 +7,8 @@ import io.github.indexercoordinator.simulation.Simulate;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Simulates the first seeds of each topology. {@code scripts/simulate due} runs many more, and {@code scripts/simulate
@@ -15,6 +17,9 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class DueRunsTest {
     private static final int HISTORIES = 100;
+
+    /** A history with a recurring fault is about ten times as long as the others. */
+    private static final int LONG_HISTORIES = 13;
 
     /**
      * The situations that must occur at least once. Otherwise the test would pass on histories in which nothing
@@ -88,6 +93,22 @@ final class DueRunsTest {
     @Test
     void redlockKeepsEveryGuarantee() {
         assertFaultless(Simulate.found(Topology.REDLOCK.fleet(), 1, HISTORIES / 4), WITH_SEVERAL_STORES);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Topology.class)
+    void repeatedShortOutagesHideNoStalledJob(Topology topology) {
+        Findings found = Simulate.found(RecurringFault.OUTAGES.fleet(topology), 1, LONG_HISTORIES);
+
+        assertFaultless(found, List.of("stalled jobs notified"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Topology.class)
+    void crashLoopStaysNotified(Topology topology) {
+        Findings found = Simulate.found(RecurringFault.CRASH_LOOP.fleet(topology), 1, LONG_HISTORIES);
+
+        assertFaultless(found, List.of("seconds of notified stoppage"));
     }
 
     private static void assertFaultless(Findings found, List<String> situations) {
