@@ -22,6 +22,9 @@ import java.util.List;
  *   <tr><td>Runs wait for MySQL<td>{@link #CRITICAL_MYSQL_WAIT}<td>{@code StoreDownRule}
  *   <tr><td>A node starts without a store<td>{@link #OUTAGE_AT_START}<td>{@code OutageDelay}
  *   <tr><td>That store is starting too<td>{@link #STARTING_STORE}, {@link #BOOT}<td>{@code StoreProbe}
+ *   <tr><td>A trigger was dropped<td>{@link #MISSED_RUN}<td>{@code MissedRunRule}
+ *   <tr><td>An outage made a job late<td>{@link #OVERDUE_AFTER_OUTAGE}, {@link #NOTIFIED_OUTAGE}
+ *       <td>{@code OverdueRule}, {@code SelfReport}
  *   <tr><td>No sender can be elected<td>{@link #FOLLOWER_WAIT}<td>{@code LocalOutages}
  *   <tr><td>The stores return<td>{@link #SENDER_RETURN_TIME}, {@link #TAKEOVER_WAIT}<td>{@code LocalOutages}
  *   <tr><td>The sender dies<td>{@link #SENDER_TTL}<td>{@code SenderElection}
@@ -98,6 +101,15 @@ public final class AlertDelays {
 
     /** A node that starts within this time of its host's boot assumes that the stores are starting too. */
     public static final Duration BOOT = Duration.ofMinutes(2);
+
+    /** Most jobs are triggered again within this time of a pause or an outage, which makes up for a dropped trigger. */
+    public static final Duration MISSED_RUN = Duration.ofMinutes(15);
+
+    /** After an outage, a job is not overdue until its next regular trigger could start it, but at most this long. */
+    public static final Duration OVERDUE_AFTER_OUTAGE = Duration.ofMinutes(15);
+
+    /** An outage of this length has certainly been notified, so it excuses a late job again. */
+    public static final Duration NOTIFIED_OUTAGE = Duration.ofMinutes(1);
 
     /**
      * How long a follower waits for the last sender to report an outage. An outage of up to 90 s is thus reported by

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.poll;
 
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.IndexerSettings;
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.RestartAdvice;
@@ -11,7 +12,6 @@ import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.monitor.rules.StoreDownRule;
 import io.vertx.core.Future;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -31,9 +31,6 @@ import org.slf4j.LoggerFactory;
 /** Collects the status that this node publishes in its heartbeat. Confined to the monitor's context. */
 final class SelfReport {
     private static final Logger LOG = LoggerFactory.getLogger(SelfReport.class);
-
-    /** An outage of this length has certainly been notified. */
-    private static final Duration LONG_OUTAGE = Duration.ofMinutes(1);
 
     private final String name;
     private final LocalNode node;
@@ -91,7 +88,7 @@ final class SelfReport {
 
     private void recovered(Instant outageStart, Instant now) {
         recoveredAt = Optional.of(now);
-        if (!now.isBefore(outageStart.plus(LONG_OUTAGE))) {
+        if (!now.isBefore(outageStart.plus(AlertDelays.NOTIFIED_OUTAGE))) {
             longOutageEnd = now;
         }
     }

@@ -8,6 +8,7 @@ import io.github.indexercoordinator.lock.OutageMarks;
 import io.github.indexercoordinator.lock.OutageMarks.Miss;
 import io.github.indexercoordinator.lock.Suspensions;
 import io.github.indexercoordinator.lock.WaitingCalls;
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.RunAdvice;
@@ -15,7 +16,6 @@ import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,11 +28,6 @@ import java.util.stream.Stream;
  * has followed.
  */
 public final class MissedRunRule extends JobRule {
-    /**
-     * The delay before a missed run is notified. Most jobs are triggered again soon after a pause or an outage, which
-     * makes up for the dropped trigger.
-     */
-    private static final Duration NOTIFIED_AFTER = Duration.ofMinutes(15);
 
     @Override
     public ProblemKind kind() {
@@ -96,7 +91,7 @@ public final class MissedRunRule extends JobRule {
 
     /** When to notify a missed run. Time during which the job is paused does not count. */
     private static Instant notifyAt(JobStatus job, Instant from) {
-        return Suspensions.pausesIn(job.lock().ledger()).deadline(from, NOTIFIED_AFTER);
+        return Suspensions.pausesIn(job.lock().ledger()).deadline(from, AlertDelays.MISSED_RUN);
     }
 
     private static String unlessPending(JobStatus job, String remedy) {

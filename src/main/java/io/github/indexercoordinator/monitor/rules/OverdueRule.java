@@ -6,6 +6,7 @@ import io.github.indexercoordinator.event.TimeText;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.OutageMarks;
 import io.github.indexercoordinator.lock.OutageMarks.Excuse;
+import io.github.indexercoordinator.monitor.fleet.AlertDelays;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.RunAdvice;
@@ -28,11 +29,6 @@ import java.util.function.Predicate;
  * run.
  */
 final class OverdueRule extends JobRule {
-    /**
-     * After a store outage, a job is not overdue until its next regular trigger has had time to start it, but at most
-     * for this long.
-     */
-    private static final Duration MAX_RECOVERY = Duration.ofMinutes(15);
 
     @Override
     public ProblemKind kind() {
@@ -135,7 +131,7 @@ final class OverdueRule extends JobRule {
     }
 
     private static boolean isRecovering(JobStatus job, DueTime due, FleetSnapshot fleet) {
-        Duration allowed = Collections.min(List.of(due.interval().plus(due.grace()), MAX_RECOVERY));
+        Duration allowed = Collections.min(List.of(due.interval().plus(due.grace()), AlertDelays.OVERDUE_AFTER_OUTAGE));
         return resumedAt(job, due, fleet)
                 .map(at -> fleet.sharedLocks().deploymentPeriods().deadline(at, allowed))
                 .filter(fleet.at()::isBefore)
