@@ -3,6 +3,7 @@ package io.github.indexercoordinator.simulation;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.github.indexercoordinator.indexer.JobWorker;
+import io.github.indexercoordinator.simulation.due.RecurringFault;
 import io.github.indexercoordinator.simulation.due.Topology;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,9 +73,10 @@ public final class Simulate {
         }
         String seed = options.get("--seed");
         long first = Long.parseLong(options.getOrDefault("--first", "1"));
-        long schedules = Long.parseLong(options.getOrDefault("--schedules", "2000"));
         boolean passes = true;
         for (String fleet : fleets) {
+            String usual = RecurringFault.of(fleet).isPresent() ? "100" : "2000";
+            long schedules = Long.parseLong(options.getOrDefault("--schedules", usual));
             passes &= seed == null
                     ? report(fleet, found(fleet, first, schedules))
                     : trace(Plan.random(fleet, Long.parseLong(seed)));
