@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.event.CoordinatorEvent.PausedBy;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.Collections;
@@ -9,18 +10,33 @@ import java.util.stream.Stream;
 
 /** Records that a pause has dropped a trigger. The record is outstanding until the job's next run or {@code cancel}. */
 public final class DroppedTrigger {
-    private static final LedgerField<Instant> FIELD = new LedgerField<>(
-            "dropped", at -> JsonObject.of("at", at.toEpochMilli()), json -> Instant.ofEpochMilli(json.getLong("at")));
+    private static final LedgerField<Drops> FIELD = new LedgerField<>(
+            "dropped",
+            drops -> JsonObject.of(
+                    "at", drops.first.toEpochMilli(), "by", drops.pause.operator(), "reason", drops.pause.reason()),
+            json -> new Drops(
+                    Instant.ofEpochMilli(json.getLong("at")),
+                    new PausedBy(json.getString("by", ""), json.getString("reason", ""))));
+
+    /** @param pause the pause of the newest drop. A resume erases it from the rest of the ledger. */
+    private record Drops(Instant first, PausedBy pause) {}
 
     private DroppedTrigger() {}
 
     /** When a pause first dropped a trigger since the start of the job's last run and the last {@code cancel}. */
     public static Optional<Instant> outstanding(Ledger ledger) {
-        // The field's value is the time of the first drop, and its fence is the time of the newest drop, in µs.
+        // The field's fence is the time of the newest drop, in µs.
         return ledger.get(FIELD).stream()
-                .flatMap(drops -> Stream.of(drops.value(), Instant.ofEpochMilli(drops.fence() / 1000)))
+                .flatMap(drops -> Stream.of(drops.value().first, Instant.ofEpochMilli(drops.fence() / 1000)))
                 .filter(at -> at.isAfter(settledUntil(ledger)))
                 .findFirst();
+    }
+
+    /** Who paused the job when it last dropped a trigger. Empty if that is unknown. */
+    public static Optional<PausedBy> cause(Ledger ledger) {
+        return ledger.get(FIELD)
+                .map(drops -> drops.value().pause)
+                .filter(pause -> !pause.operator().isEmpty());
     }
 
     /**
@@ -29,7 +45,9 @@ public final class DroppedTrigger {
      */
     static Ledger record(Ledger ledger, long clock) {
         long at = Math.max(clock / 1000, settledUntil(ledger).toEpochMilli() + 1);
-        return ledger.withNewest(FIELD, at * 1000, outstanding(ledger).orElse(Instant.ofEpochMilli(at)));
+        PausedBy pause = new PausedBy(ledger.pause().by(), ledger.pause().reason());
+        return ledger.withNewest(
+                FIELD, at * 1000, new Drops(outstanding(ledger).orElse(Instant.ofEpochMilli(at)), pause));
     }
 
     /**

@@ -25,7 +25,7 @@ final class RunListIT extends InstalledFleetSite {
         fleet.finishRun("backup");
         fleet.awaitDone("backup", "queued");
         Files.createFile(fleet.file("backup.hold"));
-        fleet.operate("trigger", "backup", "--id=manual");
+        fleet.socketCommand("trigger -q backup").awaitExit(0);
         pollSlowly("the third run has started", () -> fleet.journal().size() == 3);
         fleet.operate("cancel", "backup");
         pollSlowly("the run has ended", () -> runs("backup").get(0).containsKey("endedAt"));
@@ -37,6 +37,9 @@ final class RunListIT extends InstalledFleetSite {
                 "both drops are stored",
                 () -> dropped("backup").size() + dropped("dump").size() == 2);
         fleet.operate("resume", "backup", "dump");
+        pollSlowly(
+                "the missed run names its pause",
+                () -> fleet.get("/api/status").getJsonArray("problems").encode().contains("@web1: storage migration)"));
 
         fleet.stores.redis().command("del", "indexer:history", "indexer:history:skips");
         fleet.node(1).process().close();
@@ -74,6 +77,7 @@ final class RunListIT extends InstalledFleetSite {
         assertThat(fleet.operate("trigger", "report", "--id=tuesday", "--wait", url))
                 .containsPattern("report: this id already ran at \\d{4}-.*; nothing was started");
         assertThat(fleet.journal()).containsExactly("report");
+        assertThat(fleet.operate("runs", "report", url)).containsPattern("succeeded \\(triggered by .+@web1\\)");
         assertThat(fleet.operate("status", "report", url)).contains("report: runs at \"15 2 1 1 *\"");
         if (setup == Setup.MYSQL) {
             assertThat(fleet.get("/api/runs?indexer=report").getString("partial"))

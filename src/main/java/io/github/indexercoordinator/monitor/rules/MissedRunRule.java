@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.monitor.rules;
 
+import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.config.Timetable;
 import io.github.indexercoordinator.config.WhenBusy;
 import io.github.indexercoordinator.lock.Cancellation;
@@ -80,10 +81,13 @@ public final class MissedRunRule extends JobRule {
         String remedy = job.lock().remainingPause().isEmpty()
                 ? RunAdvice.of(job.settings())
                 : "After the pause: " + RunAdvice.afterPause(job.settings());
+        String cause = DroppedTrigger.cause(job.lock().ledger())
+                .map(pause -> " (paused " + PrintableText.escaped(pause.text()) + ")")
+                .orElse("");
         return Problem.warning(
                         kind(),
                         job.name(),
-                        job.name() + " missed a run while it was paused, and has not run since",
+                        job.name() + " missed a run while it was paused, and has not run since" + cause,
                         unlessPending(job, remedy))
                 .withSince(at)
                 .withQuiet(fleetTime.isBefore(notifyAt(job, at)));

@@ -293,12 +293,16 @@ public final class LocalSocketVerticle extends VerticleBase {
      *
      * @param id triggers with the same id get one run
      * @param age present for a call of {@code trigger --slot} that waits for the lock stores
+     * @param user the client's user, which is recorded with the run unless {@code age} is present
      */
-    Future<List<JsonObject>> trigger(List<String> names, String id, Optional<Duration> age) {
+    Future<List<JsonObject>> trigger(List<String> names, String id, Optional<Duration> age, String user) {
         List<String> jobs =
                 names.stream().map(this::indexer).map(IndexerSettings::id).toList();
         JsonObject message = JsonObject.of("indexer", new JsonArray(jobs), "id", id);
-        age.ifPresent(waited -> message.put(TriggerParser.CALLED_MS_AGO, waited.toMillis()));
+        age.ifPresentOrElse(
+                waited -> message.put(TriggerParser.CALLED_MS_AGO, waited.toMillis()),
+                () -> message.put(
+                        TriggerParser.BY, user + "@" + configuration.current().node()));
         ParsedTriggers triggers = parser.parse(message, SOURCE);
         Promise<List<JsonObject>> here = Promise.promise();
         triggerContext.runOnContext(there -> Future.succeededFuture()

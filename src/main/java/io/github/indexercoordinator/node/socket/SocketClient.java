@@ -310,7 +310,7 @@ final class SocketClient {
     }
 
     private Future<String> trigger(List<String> words) {
-        return server.trigger(names(words), triggerId(words.get(0)), Optional.empty())
+        return server.trigger(names(words), triggerId(words.get(0)), Optional.empty(), user)
                 .map(SocketClient::triggered);
     }
 
@@ -320,7 +320,7 @@ final class SocketClient {
             return Future.failedFuture("usage: trigger-slot AGE SECONDS|id=ID JOB...");
         }
         Duration age = Durations.ofSeconds(Double.parseDouble(words.get(0)));
-        return server.trigger(names(words.subList(1, words.size())), triggerId(words.get(1)), Optional.of(age))
+        return server.trigger(names(words.subList(1, words.size())), triggerId(words.get(1)), Optional.of(age), user)
                 .map(SocketClient::triggered);
     }
 
