@@ -13,7 +13,7 @@ Error:
     reason:
       type: string
       description: >-
-        Why a trigger was not confirmed (unavailable, not-eligible or draining), or why a run's output is missing
+        Why a trigger was not confirmed (unavailable, undecided, not-eligible or draining), or why a run's output is missing
         (unknown-run or no-output).
     explanation: { type: string, description: "With no-output, the part of detail that gives the cause." }
     remainingWaitMs:
@@ -50,7 +50,7 @@ TriggerResult:
     triggerId: { type: string }
     decision:
       $ref: "#/components/schemas/Event"
-      description: Present if it was requested and the node has already decided.
+      description: Present if it was requested.
 
 PauseRequest:
   type: object
@@ -336,6 +336,7 @@ Status:
     at: { type: string, format: date-time }
     configuration: { type: string, description: The hash of this node's configuration. }
     problems: { type: array, items: { $ref: "#/components/schemas/Problem" } }
+    silences: { type: array, items: { $ref: "#/components/schemas/SilenceResult" }, description: The silences in force. }
     missing:
       type: array
       items: { type: string }
@@ -467,6 +468,7 @@ JobLock:
   properties:
     indexer: { type: string }
     waiting: { oneOf: [{ $ref: "#/components/schemas/PendingTrigger" }, { type: "null" }] }
+    restartWaitMs: { type: [integer, "null"], format: int64, description: The time until a restarted lock store grants this lock. }
 
 GroupLock:
   type: object

@@ -31,7 +31,7 @@ paths:
         - name: by
           in: query
           schema: { type: string }
-          description: The user to record with the run, which is not verified. A proxy's login wins.
+          description: The user to record with the run, which is not verified. An empty value records the client's address. A proxy's login wins.
       requestBody:
         content:
           application/json: { schema: { $ref: "#/components/schemas/TriggerRequest" } }
@@ -167,6 +167,7 @@ paths:
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
+        - $ref: "#/components/parameters/IfPausedSince"
         - name: by
           in: query
           schema: { type: string }
@@ -191,6 +192,9 @@ paths:
         "404":
           $ref: "#/components/responses/Error"
           description: The job is unknown.
+        "409":
+          $ref: "#/components/responses/Error"
+          description: The pause is not the one that the request names.
         "503":
           $ref: "#/components/responses/Error"
           description: No lock store responds.
@@ -201,6 +205,7 @@ paths:
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
+        - $ref: "#/components/parameters/IfPausedSince"
         - name: reason
           in: query
           schema: { type: string }
@@ -210,12 +215,18 @@ paths:
           description: OK
           content:
             application/json: { schema: { $ref: "#/components/schemas/PauseResult" } }
+        "400":
+          $ref: "#/components/responses/Error"
+          description: A parameter is invalid.
         "401":
           $ref: "#/components/responses/Error"
           description: The token is missing or wrong.
         "404":
           $ref: "#/components/responses/Error"
           description: The job is unknown.
+        "409":
+          $ref: "#/components/responses/Error"
+          description: The pause is not the one that the request names.
         "503":
           $ref: "#/components/responses/Error"
           description: No lock store responds.
@@ -285,6 +296,7 @@ paths:
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
+        - $ref: "#/components/parameters/IfRun"
         - name: by
           in: query
           schema: { type: string }
@@ -300,6 +312,9 @@ paths:
         "404":
           $ref: "#/components/responses/Error"
           description: The job is unknown.
+        "409":
+          $ref: "#/components/responses/Error"
+          description: The run is not the one that the request names.
         "503":
           $ref: "#/components/responses/Error"
           description: "No lock store responds, or the lock keeps changing hands."
@@ -324,6 +339,7 @@ paths:
       security: [{ token: [] }]
       parameters:
         - $ref: "#/components/parameters/Job"
+        - $ref: "#/components/parameters/IfRun"
         - name: now
           in: query
           schema: { type: boolean }
@@ -624,6 +640,16 @@ components:
       schema: { type: string }
       description: "A job, a node, a lock store, deployment, fleet, or the subject of a listed problem."
     Job: { name: indexer, in: path, required: true, schema: { type: string } }
+    IfRun:
+      name: ifRun
+      in: query
+      schema: { type: string }
+      description: Act only if this run holds the job's lock. Pass its id or `holderOwner`, or an empty value for a free lock.
+    IfPausedSince:
+      name: ifPausedSince
+      in: query
+      schema: { type: string }
+      description: Act only if the job's `paused.since` has this value. Pass an empty value for a job that is not paused.
     JobFilter: { name: indexer, in: query, schema: { type: string }, description: Only this job. }
     Since:
       name: since

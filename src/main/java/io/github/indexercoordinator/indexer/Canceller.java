@@ -8,6 +8,7 @@ import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockOperations.Changed;
 import io.github.indexercoordinator.lock.LockOperations.Revocation;
 import io.github.indexercoordinator.lock.LockStatus;
+import io.github.indexercoordinator.lock.Precondition;
 import io.github.indexercoordinator.lock.Retry;
 import io.github.indexercoordinator.lock.WaitingCalls;
 import io.vertx.core.Future;
@@ -58,13 +59,18 @@ public record Canceller(LockOperations locks, Revoker revoker, Outages outages) 
      * @param by the operator, as shown in events and {@code status}
      */
     public Future<Result> cancel(String job, String by) {
+        return cancel(job, by, Precondition.NONE);
+    }
+
+    /** Like {@link #cancel(String, String)}, but fails instead of stopping a run that the operator has not seen. */
+    public Future<Result> cancel(String job, String by, Precondition seen) {
         // This is read first, because dropPending stores the cancel's time, which hides earlier missed runs. If the
         // read fails, the run is still stopped, but the cancel then fails unless it has dropped pending work.
         Future<Boolean> hasMissedRun = outages.hasMissedRun(job);
         // Pending work is dropped before the current run is stopped, so that it cannot start in that run's place.
         return hasMissedRun
-                .transform(read -> locks.dropPending(job, by))
-                .compose(dropped -> stopRun(dropped, by, MAX_ATTEMPTS)
+                .transform(read -> locks.onlyIf(seen).dropPending(job, by))
+                .compose(dropped -> stopRun(dropped, by, seen, MAX_ATTEMPTS)
                         .compose(result -> dismissOutage(dropped, result, hasMissedRun)));
     }
 
@@ -82,7 +88,7 @@ public record Canceller(LockOperations locks, Revoker revoker, Outages outages) 
                 : Future.succeededFuture(result));
     }
 
-    private Future<Result> stopRun(Changed dropped, String by, int attemptsLeft) {
+    private Future<Result> stopRun(Changed dropped, String by, Precondition seen, int attemptsLeft) {
         String job = dropped.before().name();
         if (attemptsLeft == 0) {
             return Future.failedFuture("the lock of " + job + " keeps changing hands; pause the job and try again");
@@ -91,13 +97,16 @@ public record Canceller(LockOperations locks, Revoker revoker, Outages outages) 
             if (now.currentRun().isEmpty()) {
                 return Future.succeededFuture(result(dropped, Optional.empty(), now.holder()));
             }
+            seen.check(now);
             return revoker.revoke(now.holder().orElseThrow(), /* now= */ false, by)
                     .compose(answer -> {
                         if (answer.revocation() instanceof Revocation.Revoked) {
                             return Future.succeededFuture(result(dropped, Optional.of(answer), Optional.empty()));
                         }
                         if (!(answer.revocation() instanceof Revocation.Unconfirmed unconfirmed)) {
-                            return locks.dropPending(job, by).compose(again -> stopRun(dropped, by, attemptsLeft - 1));
+                            return locks.onlyIf(seen)
+                                    .dropPending(job, by)
+                                    .compose(again -> stopRun(dropped, by, seen, attemptsLeft - 1));
                         }
                         // A store that refuses writes still shows the lock of a run whose end it has missed.
                         if (now.ledger().last().info().endedAtMillis() > 0) {

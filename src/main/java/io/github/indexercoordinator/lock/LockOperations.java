@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,10 @@ import org.jspecify.annotations.Nullable;
  * The operator's actions on locks, such as status, pause, resume and revoke. Nodes and commands both use them. A change
  * goes to every store that responds. A change to a ledger fails unless a quorum has applied it, whereas a revocation
  * succeeds if any store has. May be used from any thread.
+ *
+ * @param precondition checked with each store's atomic write of a changed ledger
  */
-public record LockOperations(LockStores stores) {
+public record LockOperations(LockStores stores, Precondition precondition) {
     private static final int MAX_ATTEMPTS = 20;
     /** No lock has this owner token, so a write with it changes only the ledger. */
     static final String NO_OWNER = "-";
@@ -37,6 +40,15 @@ public record LockOperations(LockStores stores) {
      */
     private static final LedgerField<String> FREED_BY =
             new LedgerField<>("freed", by -> JsonObject.of("by", by), json -> json.getString("by", ""));
+
+    public LockOperations(LockStores stores) {
+        this(stores, Precondition.NONE);
+    }
+
+    /** These operations, except that a change to a ledger fails unless the precondition holds. */
+    public LockOperations onlyIf(Precondition seen) {
+        return new LockOperations(stores, seen);
+    }
 
     /**
      * The result of a change.
@@ -259,6 +271,9 @@ public record LockOperations(LockStores stores) {
                             job, copy.fault().orElseThrow()));
                 }
             }
+            precondition.check(status);
+            Consumer<Ledger> recheck =
+                    stored -> precondition.check(status, status.ledger().merge(stored));
             Ledger next = request.apply(status);
             Map<String, String> storeErrors = new LinkedHashMap<>(status.storeErrors());
             List<Future<View>> writes = new ArrayList<>();
@@ -266,7 +281,7 @@ public record LockOperations(LockStores stores) {
                 Optional.ofNullable(status.copies().get(member.name()))
                         .map(copy ->
                                 copy.withUnknownFieldsOfNewest(status.copies().values()))
-                        .ifPresent(copy -> writes.add(mergeInto(member.store(), job, copy, next)
+                        .ifPresent(copy -> writes.add(write(member.store(), job, copy, next, recheck, MAX_ATTEMPTS)
                                 .onFailure(
                                         cause -> storeErrors.put(member.name(), String.valueOf(cause.getMessage())))));
             }
@@ -275,6 +290,11 @@ public record LockOperations(LockStores stores) {
                 if (applied >= stores.quorum()) {
                     return Future.succeededFuture(
                             new Changed(status, status.ledger().merge(next), storeErrors));
+                }
+                for (Future<View> write : writes) {
+                    if (applied == 0 && write.cause() instanceof Precondition.FailedException refusal) {
+                        return Future.failedFuture(refusal);
+                    }
                 }
                 String errors = String.join("; ", storeErrors.values());
                 return applied == 0
@@ -288,19 +308,24 @@ public record LockOperations(LockStores stores) {
 
     /** Merges a ledger into a store's copy, without changing any lock. */
     static Future<View> mergeInto(LockStore store, String job, Copy copy, Ledger next) {
-        return write(store, job, copy, next, MAX_ATTEMPTS);
+        return write(store, job, copy, next, stored -> {}, MAX_ATTEMPTS);
     }
 
-    private static Future<View> write(LockStore store, String job, Copy copy, Ledger next, int tries) {
+    /** @param recheck receives the stored ledger after a conflict, and throws to prevent a further attempt */
+    private static Future<View> write(
+            LockStore store, String job, Copy copy, Ledger next, Consumer<Ledger> recheck, int tries) {
         Ledger joined = copy.ledger().merge(next);
         return store.write(Write.release(List.of(job), copy, joined, NO_OWNER, Optional.empty()))
                 .compose(view -> {
                     if (view.applied()) {
                         return Future.succeededFuture(view);
                     }
-                    return tries == 0
-                            ? Future.failedFuture(store.name() + " has too many concurrent changes; try again")
-                            : write(store, job, Copy.of(view.ledgerText()), next, tries - 1);
+                    if (tries == 0) {
+                        return Future.failedFuture(store.name() + " has too many concurrent changes; try again");
+                    }
+                    Copy stored = Copy.of(view.ledgerText());
+                    recheck.accept(stored.ledger());
+                    return write(store, job, stored, next, recheck, tries - 1);
                 });
     }
 

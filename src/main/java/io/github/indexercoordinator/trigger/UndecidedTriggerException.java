@@ -2,6 +2,9 @@ package io.github.indexercoordinator.trigger;
 
 /** A trigger got no decision from its job. The {@link Reason} says whether it can still cause a run. */
 public final class UndecidedTriggerException extends Exception {
+    /** The {@code reason} in the HTTP error for {@link Reason#TIMED_OUT}. */
+    public static final String HTTP_REASON = "undecided";
+
     private static final long serialVersionUID = 1L;
 
     private final Reason reason;

@@ -35,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code trigger} on a real Redis, with fake nodes whose responses each test supplies. */
 @Tag("slow")
@@ -226,12 +228,14 @@ final class TriggerIT {
         assertTrue(result.err().contains("no node is subscribed to indexer:trigger; no node at"), result.err());
     }
 
-    @Test
-    void triggerFallsBackToHttpWhileRedisIsDown() throws Exception {
+    /** The node has not decided in time, so the command reads the result later. */
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "{\"reason\": \"undecided\"}"})
+    void triggerFallsBackToHttpWhileRedisIsDown(String response) throws Exception {
         redis.kill();
         JsonObject run =
                 new JsonObject().put("triggerId", "h1").put("runId", "r").put("outcome", "failed");
-        serve(new JsonObject(), new JsonObject().put("lastRun", run).put("done", true));
+        serve(new JsonObject(response), new JsonObject().put("lastRun", run).put("done", true));
         CommandResult result = trigger("price --wait --id h1");
         assertEquals(ExitCode.RUN_FAILED.value(), result.exitCode(), result.err());
         assertTrue(result.out().endsWith("price: failed\n"), result.out());
@@ -281,11 +285,12 @@ final class TriggerIT {
      * Starts a fake HTTP API that responds to a trigger with {@code asked} and to other requests with {@code shown}.
      */
     private void serve(JsonObject asked, JsonObject shown) throws Exception {
+        int status = asked.containsKey("reason") ? 503 : 202;
         answer(vertx.createHttpServer()
                 .requestHandler(request -> {
                     boolean trigger = request.path().equals("/api/triggers/price");
                     request.response()
-                            .setStatusCode(trigger ? 202 : 200)
+                            .setStatusCode(trigger ? status : 200)
                             .end((trigger ? asked : shown.put("held", false)).encode())
                             .onFailure(Throwable::printStackTrace);
                 })

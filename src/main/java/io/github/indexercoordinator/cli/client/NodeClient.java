@@ -5,6 +5,7 @@ import io.github.indexercoordinator.monitor.history.MissingOutput;
 import io.github.indexercoordinator.node.http.FleetHeaderCheck;
 import io.github.indexercoordinator.node.http.TokenProof;
 import io.github.indexercoordinator.store.link.TrustedCertificates;
+import io.github.indexercoordinator.trigger.UndecidedTriggerException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -60,6 +61,9 @@ public final class NodeClient {
     private Future<Buffer> checkTrigger(Answer answer) {
         return checkStatus(answer).recover(failure -> {
             JsonObject error = problemDetails(answer.content());
+            if (UndecidedTriggerException.HTTP_REASON.equals(error.getValue("reason"))) {
+                return Future.succeededFuture(answer.content()); // The caller waits for the decision.
+            }
             if (error.containsKey("reason")) {
                 return Future.failedFuture(new TriggerRefusal(String.valueOf(failure.getMessage()), error));
             }

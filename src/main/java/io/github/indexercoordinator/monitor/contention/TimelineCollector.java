@@ -2,6 +2,7 @@ package io.github.indexercoordinator.monitor.contention;
 
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockLost;
+import io.github.indexercoordinator.event.CoordinatorEvent.LockRevoked;
 import io.github.indexercoordinator.event.CoordinatorEvent.LockWon;
 import io.github.indexercoordinator.event.CoordinatorEvent.PreviousRun;
 import io.github.indexercoordinator.event.CoordinatorEvent.Queued;
@@ -149,6 +150,8 @@ final class TimelineCollector implements Consumer<JsonObject> {
                         outcomes.computeIfAbsent(released.outcome(), same -> same),
                         released.duration()));
             }
+            keep(published.json(), job.newestRuns, 2 * newestRuns);
+        } else if (event instanceof LockRevoked) {
             keep(published.json(), job.newestRuns, 2 * newestRuns);
         } else if (event instanceof LockLost) {
             job.losses.add(new Loss(at, node));

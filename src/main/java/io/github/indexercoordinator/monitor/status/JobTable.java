@@ -89,7 +89,7 @@ final class JobTable {
             return "disabled";
         }
         if (!job.isCurrent() && job.hasEnded() && job.fields().text("state").equals("running")) {
-            return "unknown"; // The node cannot release the lock of its last run while the stores are down.
+            return "unknown"; // A 1.2.0 node reports this while it cannot release the lock of its last run.
         }
         if (!outlook.isDeploying(job)) {
             return job.fields().flag("stopping") ? "stopping" : job.fields().text("state");

@@ -9,6 +9,7 @@ import io.github.indexercoordinator.lock.Reservation;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.LockJson;
 import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.Silence;
 import io.github.indexercoordinator.monitor.fleet.members.Member;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.fleet.snapshot.Blockers;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -83,6 +85,7 @@ final class StatusJson {
                                 .orElse(null))
                 .put("configuration", fleet.configuration().hash())
                 .put("problems", array(problems, Problem::toJson))
+                .put("silences", silences())
                 .put("missing", new JsonArray(fleet.missing()))
                 .put("stores", array(fleet.stores(), StatusJson::store))
                 .put("indexers", array(fleet.allJobs().toList(), this::job))
@@ -105,6 +108,17 @@ final class StatusJson {
             }
         }
         return new StatusReport(json, outlook);
+    }
+
+    /** All silences in force, also those whose subject has no problem. */
+    private JsonArray silences() {
+        JsonArray all = new JsonArray();
+        new TreeMap<>(fleet.silences()).forEach((subject, silence) -> {
+            if (silence.until().isAfter(fleet.at())) {
+                all.add(JsonObject.of("subject", subject).mergeIn(Silence.toJson(Optional.of(silence))));
+            }
+        });
+        return all;
     }
 
     private StatusReport.Outlook outlook() {

@@ -27,12 +27,12 @@ public record CancelRoutes(KnownJobs jobs, Canceller canceller, EventPublisher e
 
     private void cancel(RoutingContext request, String job) {
         canceller
-                .cancel(job, ProxyLogin.declaredOperator(request, "http@"))
+                .cancel(job, ProxyLogin.declaredOperator(request, "http@"), Parameters.seenRun(request))
                 .onSuccess(result -> {
                     result.stopped().ifPresent(this::publish);
                     request.json(toJson(job, result));
                 })
-                .onFailure(failure -> request.fail(ErrorResponses.storesUnavailable(failure)));
+                .onFailure(failure -> request.fail(ErrorResponses.ofOperation(failure)));
     }
 
     private void publish(Revoker.Answer stopped) {

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.node.http;
 
 import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.Precondition;
 import io.github.indexercoordinator.monitor.history.HistoryUnavailable;
 import io.github.indexercoordinator.monitor.history.MissingOutput;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -92,7 +93,11 @@ final class ErrorResponses {
         }
     }
 
-    static HttpException storesUnavailable(Throwable failure) {
+    /** The error for a failed operation on the lock stores: 409 if its precondition has failed, otherwise 503. */
+    static HttpException ofOperation(Throwable failure) {
+        if (failure instanceof Precondition.FailedException) {
+            return new HttpException(409, failure.getMessage());
+        }
         return new HttpException(503, LockOperations.explain(failure));
     }
 }

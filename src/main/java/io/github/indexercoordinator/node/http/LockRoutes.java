@@ -39,6 +39,10 @@ public record LockRoutes(KnownJobs indexers, LockOperations locks, Revoker revok
         boolean now = Parameters.flag(request, "now");
         String by = ProxyLogin.operator(request, "http@");
         locks.status(indexer)
+                .map(status -> {
+                    Parameters.seenRun(request).check(status);
+                    return status;
+                })
                 .compose(status -> status.holder()
                         .filter(held -> now || !held.revoked())
                         .map(held -> revoker.revoke(held, now, by).compose(answer -> response(indexer, answer)))
@@ -51,7 +55,7 @@ public record LockRoutes(KnownJobs indexers, LockOperations locks, Revoker revok
         if (failure instanceof HttpException error) {
             return error;
         }
-        return ErrorResponses.storesUnavailable(failure);
+        return ErrorResponses.ofOperation(failure);
     }
 
     private static JsonObject unchanged(LockStatus status) {

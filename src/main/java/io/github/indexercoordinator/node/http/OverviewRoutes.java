@@ -96,10 +96,13 @@ public final class OverviewRoutes implements HttpRoutes {
     private void overview(RoutingContext request) {
         Instant firstHour = clock.instant().truncatedTo(ChronoUnit.HOURS).minus(HOURS - 1, ChronoUnit.HOURS);
         Optional<Instant> dueAfter = Parameters.time(request, "dueAfter", clock.instant());
-        // A reload must not be answered with the history of the previous set of jobs.
+        // The history from before a reload, or from during an outage, must not be served afterwards.
+        List<Optional<Instant>> storeChanges = stores.members().stream()
+                .map(store -> health.status(store.name()).map(StoreHealth.Status::since))
+                .toList();
         contentionCache
                 .get(
-                        firstHour + " " + jobs.get().keySet().hashCode(),
+                        firstHour + " " + jobs.get().keySet().hashCode() + " " + storeChanges,
                         () -> limiter.submit(() -> past.apply(firstHour)))
                 .map(known -> overview(known, dueAfter, request))
                 .onSuccess(request::json)
@@ -221,7 +224,7 @@ public final class OverviewRoutes implements HttpRoutes {
                         name.substring(groupPrefix.length()),
                         lockJson(entry, status -> LockJson.held(status.holder())));
             } else {
-                known.put(name, lockJson(entry, LockJson::write));
+                known.put(name, lockJson(entry, LockJson::write).put("restartWaitMs", restartWaitMs(name)));
             }
         });
         known.values().forEach(lock -> TokenRule.hideOutput(request, lock));
@@ -232,6 +235,13 @@ public final class OverviewRoutes implements HttpRoutes {
                 .mergeIn(fleet.get())
                 .put("locks", named("indexer", known))
                 .put("groups", groups(held, known.values()));
+    }
+
+    private @Nullable Long restartWaitMs(String job) {
+        return Optional.ofNullable(jobs.get().get(job))
+                .flatMap(settings -> stores.restartWaitLeft(settings.ttl()))
+                .map(Duration::toMillis)
+                .orElse(null);
     }
 
     /** A group has the fields of a job's lock. It has no ledger, so the run's details come from the job holding it. */

@@ -4,6 +4,7 @@ import io.github.indexercoordinator.config.Durations;
 import io.github.indexercoordinator.config.PrintableText;
 import io.github.indexercoordinator.config.yaml.InvalidValueException;
 import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.Precondition;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
 import io.github.indexercoordinator.trigger.KnownJobs;
 import io.vertx.core.Future;
@@ -43,6 +44,27 @@ final class Parameters {
         return jobs.contains(job)
                 ? Future.succeededFuture(job)
                 : RemovedJob.isRunning(job, locks).map(running -> running ? job : known(job, jobs));
+    }
+
+    /** Reads {@code ifRun}, the run that must hold the job's lock. An empty value requires a free lock. */
+    static Precondition seenRun(RoutingContext request) {
+        return request.queryParam("ifRun").stream()
+                .findFirst()
+                .map(Precondition::ofRun)
+                .orElse(Precondition.NONE);
+    }
+
+    /** Reads {@code ifPausedSince}, the start of the pause that the job must have. An empty value requires none. */
+    static Precondition seenPause(RoutingContext request) {
+        if (!request.queryParams().contains("ifPausedSince")) {
+            return Precondition.NONE;
+        }
+        try {
+            return Precondition.ofPause(
+                    text(request, "ifPausedSince").map(Instant::parse).orElse(Instant.EPOCH));
+        } catch (DateTimeParseException invalid) {
+            throw new HttpException(400, "ifPausedSince must be the job's paused.since, or empty.", invalid);
+        }
     }
 
     /** Reads the parameter {@code since}; see {@link #time(RoutingContext, String, Instant)}. */

@@ -43,9 +43,10 @@ public record PauseRoutes(
         String by = ProxyLogin.declaredOperator(request, "http:");
         PauseRequest pause = read(request, by);
         Pause.Order order = pause.order();
+        LockOperations checked = locks.onlyIf(Parameters.seenPause(request));
         answer(
                 request,
-                pause.keepLonger() ? locks.pauseAtLeast(indexer, order) : locks.pause(indexer, order),
+                pause.keepLonger() ? checked.pauseAtLeast(indexer, order) : checked.pause(indexer, order),
                 changed -> ActionText.paused(changed, order.length()));
     }
 
@@ -53,9 +54,10 @@ public record PauseRoutes(
         String indexer = Parameters.known(request.pathParam("indexer"), indexers);
         // An empty reason selects the pauses that have none.
         List<String> reason = request.queryParam("reason");
+        LockOperations checked = locks.onlyIf(Parameters.seenPause(request));
         answer(
                 request,
-                reason.isEmpty() ? locks.resume(indexer) : locks.resume(indexer, reason.get(0)),
+                reason.isEmpty() ? checked.resume(indexer) : checked.resume(indexer, reason.get(0)),
                 changed -> ActionText.resumed(changed, settings.get()));
     }
 
@@ -91,6 +93,6 @@ public record PauseRoutes(
                                 DroppedTrigger.outstanding(changed.ledger())
                                         .map(Instant::toString)
                                         .orElse(null))))
-                .onFailure(failure -> request.fail(ErrorResponses.storesUnavailable(failure)));
+                .onFailure(failure -> request.fail(ErrorResponses.ofOperation(failure)));
     }
 }

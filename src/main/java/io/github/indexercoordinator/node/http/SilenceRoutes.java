@@ -55,7 +55,7 @@ public record SilenceRoutes(Silences silences, FleetMonitor monitor) implements 
                         .filter(why -> !fleet.snapshot().silences().containsKey(subject))
                         .map(why -> Future.<Optional<Silence>>failedFuture(new HttpException(404, why)))
                         .orElseGet(() -> change.apply(subject, fleet)
-                                .recover(cause -> Future.failedFuture(ErrorResponses.storesUnavailable(cause)))))
+                                .recover(cause -> Future.failedFuture(ErrorResponses.ofOperation(cause)))))
                 .onSuccess(silence ->
                         request.json(JsonObject.of("subject", subject).mergeIn(Silence.toJson(silence))))
                 .onFailure(request::fail);

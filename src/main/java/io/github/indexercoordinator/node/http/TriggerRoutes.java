@@ -79,9 +79,9 @@ public record TriggerRoutes(
             message.put("id", ids.isEmpty() ? newId.get() : ids.get(0));
         }
         ProxyLogin.user(request).ifPresent(user -> message.put("source", SOURCE + ":" + user));
-        ProxyLogin.user(request)
-                .or(() -> Parameters.text(request, TriggerParser.BY))
-                .ifPresent(user -> message.put(TriggerParser.BY, user));
+        if (ProxyLogin.user(request).isPresent() || request.queryParams().contains(TriggerParser.BY)) {
+            message.put(TriggerParser.BY, ProxyLogin.declaredOperator(request, SOURCE + ":"));
+        }
         return message.put("indexer", request.pathParam("indexer"));
     }
 
@@ -141,9 +141,13 @@ public record TriggerRoutes(
     private static JsonObject unavailable(Trigger trigger) {
         return error(
                 SkipReason.UNAVAILABLE,
-                "The job has not started yet: its lock stores are unavailable. See /api/status."
-                        + " The job may still run, so retry with the same id ("
-                        + trigger.id().orElseThrow() + ").");
+                "The job has not started yet: its lock stores are unavailable. See /api/status. "
+                        + retryAdvice(trigger));
+    }
+
+    private static String retryAdvice(Trigger trigger) {
+        return "The job may still run, so retry with the same id ("
+                + trigger.id().orElseThrow() + ").";
     }
 
     private static JsonObject error(SkipReason reason, String detail) {
@@ -161,7 +165,9 @@ public record TriggerRoutes(
 
     private static void undecided(RoutingContext request, Trigger trigger, Throwable failure) {
         if (failure instanceof UndecidedTriggerException undecided && undecided.reason() == Reason.TIMED_OUT) {
-            accepted(request, responseBody(trigger));
+            String detail = "The node has received the trigger, but has not decided yet. " + retryAdvice(trigger);
+            ErrorResponses.send(
+                    request, 503, JsonObject.of("detail", detail, "reason", UndecidedTriggerException.HTTP_REASON));
         } else {
             request.fail(new HttpException(503, failure.getMessage()));
         }

@@ -63,6 +63,39 @@ class CancelRoutesTest {
         assertThat(http.send("POST", PATH, "", TOKEN).status()).isEqualTo(503);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "fedcba9876543210", "web2:7:fedcba9876543210"})
+    void runThatTheOperatorHasNotSeenIsNeitherCancelledNorRevoked(String seen) throws IOException {
+        startRun();
+        String ledger = node.locks.ledger("stock");
+
+        assertThat(http.send("POST", PATH + "?ifRun=" + seen, "", TOKEN).status())
+                .isEqualTo(409);
+        assertThat(http.send("DELETE", "/api/locks/stock?ifRun=" + seen, "", TOKEN)
+                        .status())
+                .isEqualTo(409);
+        assertThat(node.locks.owner("stock")).isEqualTo(WEB2);
+        assertThat(node.locks.ledger("stock")).isEqualTo(ledger);
+
+        assertThat(http.send("POST", PATH + "?ifRun=0123456789abcdef", "", TOKEN)
+                        .status())
+                .isEqualTo(200);
+        assertThat(node.locks.owner("stock")).isEqualTo("revoked:" + WEB2);
+    }
+
+    @Test
+    void runThatStartsBetweenTheCheckAndTheWriteIsNotCancelled() throws IOException {
+        node.locks.setLedger("stock", new JsonObject(FAILED_WITH_RETRY));
+        node.locks.beforeWrite = write -> {
+            node.locks.beforeWrite = later -> {};
+            startRun();
+        };
+
+        assertThat(http.send("POST", PATH + "?ifRun=", "", TOKEN).status()).isEqualTo(409);
+        assertThat(node.locks.owner("stock")).isEqualTo(WEB2);
+        assertThat(node.locks.ledger("stock")).doesNotContain("cancel");
+    }
+
     @Test
     void idleJobHasNothingToCancel() throws IOException {
         assertThat(cancel()).isEqualTo(nothingCancelled());

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.indexercoordinator.config.Limits;
+import io.github.indexercoordinator.lock.LockOperations;
+import io.github.indexercoordinator.lock.Pause;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
@@ -40,6 +42,34 @@ class PauseRoutesTest {
         assertEquals("deploy", shown.getString("reason"));
         assertEquals(Duration.ofMinutes(30), left());
         assertEquals(shown, new JsonObject(http.get("/api/indexers/stock").body()).getJsonObject("paused"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PUT, '', 409", "PUT, 2026-11-30T16:00:00Z, 409", "DELETE, '', 409", "DELETE, yesterday, 400"})
+    void onlyThePauseThatTheOperatorSawIsChanged(String method, String seen, int status) throws IOException {
+        String path = "/api/pauses/stock?ifPausedSince=";
+        assertThat(http.send("PUT", path + "&for=7d", "", TOKEN).status()).isEqualTo(200);
+
+        assertThat(http.send(method, path + seen, "", TOKEN).status()).isEqualTo(status);
+        assertThat(left()).isEqualTo(Duration.ofDays(7));
+
+        assertThat(http.send(method, path + TestNode.NOW, "", TOKEN).status()).isEqualTo(200);
+        assertThat(left()).isLessThan(Duration.ofDays(7));
+    }
+
+    @Test
+    void pauseThatStartsBetweenTheCheckAndTheWriteIsKept() throws IOException {
+        node.locks.beforeWrite = write -> {
+            node.locks.beforeWrite = later -> {};
+            var unused = new LockOperations(node.stores)
+                    .pause("stock", new Pause.Order(Duration.ofMinutes(5), "ann", "backup"));
+        };
+
+        RawHttp.Answer answer = http.send("PUT", "/api/pauses/stock?ifPausedSince=", "", TOKEN);
+
+        assertThat(answer.status()).isEqualTo(409);
+        assertThat(answer.body()).contains("paused by ann for 5 min", ": backup");
+        assertThat(left()).isEqualTo(Duration.ofMinutes(5));
     }
 
     @Test

@@ -186,10 +186,14 @@ class TriggerRoutesTest {
     }
 
     @Test
-    void triggerIsAcceptedWithoutWaitingForASlowDecision(Vertx vertx) throws IOException {
+    void undecidedTriggerIsNotReportedAsAccepted(Vertx vertx) throws IOException {
         vertx.eventBus().consumer(TriggerRouter.address("price"), message -> {});
 
-        assertEquals(202, http.send("POST", "/api/triggers/price", "").status());
+        RawHttp.Answer answer = http.send("POST", "/api/triggers/price", "");
+
+        assertProblem(503, answer);
+        assertThat(answer.body()).contains("may still run, so retry with the same id (made-id)");
+        assertThat(new JsonObject(answer.body()).getString("reason")).isEqualTo("undecided");
     }
 
     private static void assertProblem(int status, RawHttp.Answer answer) {
