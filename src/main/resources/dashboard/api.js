@@ -3,23 +3,28 @@ import { token } from "./token.js";
 
 /** What the node answered that was no success; `status` 0: no answer. */
 export class ApiError extends Error {
-  constructor(status, detail) {
+  constructor(status, detail, reason = "") {
     super(detail);
+    this.reason = reason;
     this.status = status;
   }
 }
 
-export async function api(path, { method = "GET", body } = {}) {
+function send(path, { method = "GET", body } = {}) {
   const headers = body ? { "Content-Type": "application/json" } : {};
-  const answer = await token.fetch(path, { method, headers, body: body && JSON.stringify(body), cache: "no-store", signal: AbortSignal.timeout(15000) })
+  return token.fetch(path, { method, headers, body: body && JSON.stringify(body), cache: "no-store", signal: AbortSignal.timeout(15000) })
     .catch((failure) => { throw new ApiError(0, failure.name === "TimeoutError" ? "no response within 15 s" : "the node is unreachable"); });
-  if (!answer.ok) throw new ApiError(answer.status, await detail(answer));
+}
+
+export async function api(path, options) {
+  const answer = await send(path, options);
+  if (!answer.ok) throw await errorOf(answer);
   return answer.json();
 }
 
-async function detail(answer) {
+async function errorOf(answer) {
   const problem = await answer.json().catch(() => ({}));
-  return problem.detail ?? `${answer.status} ${answer.statusText}`;
+  return new ApiError(answer.status, problem.detail ?? `${answer.status} ${answer.statusText}`, problem.reason);
 }
 
 const query = (parameters) => new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== null && value !== undefined && value !== "")).toString();
@@ -36,12 +41,19 @@ export const output = (run) => api(`/api/runs/${encodeURIComponent(run.runId)}/o
 export const fullOutput = (run, offset) => api(`/api/runs/${encodeURIComponent(run.runId)}/full-output?${query({ indexer: run.indexer, offset })}`);
 export const run = (id, runId) => api(`/api/runs/${encodeURIComponent(runId)}?${query({ indexer: id })}`);
 /** Whether the node takes the token for its own: it asks everybody else for one. */
-export const trusted = async () => !(await token.fetch("/api/locks", { cache: "no-store" })).headers.has("WWW-Authenticate");
-export const trigger = (id) => api(`/api/triggers/${encodeURIComponent(id)}`, { method: "POST" });
-export const pause = (id, forMs, reason) => api(`/api/pauses/${encodeURIComponent(id)}`, { method: "PUT", body: { forMs, reason } });
-export const resume = (id) => api(`/api/pauses/${encodeURIComponent(id)}`, { method: "DELETE" });
-/** @param {string} id */
-export const cancel = (id) => api(`/api/cancellations/${encodeURIComponent(id)}`, { method: "POST" });
+export async function trusted() {
+  const answer = await send("/api/locks");
+  if (answer.headers.has("WWW-Authenticate")) return false;
+  if (!answer.ok) throw await errorOf(answer);
+  return true;
+}
+/** The empty `by` makes the node record the user as it does for a pause. */
+export const trigger = (id, triggerId) => api(`/api/triggers/${encodeURIComponent(id)}?${query({ id: triggerId, decision: true })}&by=`, { method: "POST" });
+/** Names the run or pause that the operator saw. An empty value says that there was none. */
+const seen = (name, value) => new URLSearchParams({ [name]: value ?? "" }).toString();
+export const pause = (id, forMs, reason) => api(`/api/pauses/${encodeURIComponent(id)}?${seen("ifPausedSince", null)}`, { method: "PUT", body: { forMs, reason } });
+export const resume = (id, since) => api(`/api/pauses/${encodeURIComponent(id)}?${seen("ifPausedSince", since)}`, { method: "DELETE" });
+export const cancel = (id, owner) => api(`/api/cancellations/${encodeURIComponent(id)}?${seen("ifRun", owner)}`, { method: "POST" });
 /**
  * @param {string} subject
  * @param {string} length a duration such as 2h
@@ -50,7 +62,7 @@ export const cancel = (id) => api(`/api/cancellations/${encodeURIComponent(id)}`
 export const silence = (subject, length, reason) => api(`/api/silences/${encodeURIComponent(subject)}`, { method: "PUT", body: { for: length, reason } });
 /** @param {string} subject */
 export const endSilence = (subject) => api(`/api/silences/${encodeURIComponent(subject)}`, { method: "DELETE" });
-export const release = (id, now) => api(`/api/locks/${encodeURIComponent(id)}?${query({ now })}`, { method: "DELETE" });
+export const release = (id, now, owner) => api(`/api/locks/${encodeURIComponent(id)}?${query({ now })}&${seen("ifRun", owner)}`, { method: "DELETE" });
 
 /**
  * The events of a period, newest first. `truncated` is set if there are more than `pages` pages.

@@ -5,8 +5,9 @@ import { canCancel } from "./cancel.js";
 import { ContentionLoader } from "./contention.js";
 import { toRun } from "./links.js";
 import { Output } from "./output.js";
+import { silenceText } from "./problems.js";
 import { JobRecord } from "./record.js";
-import { scheduleText } from "./schedule.js";
+import { isSkipped, scheduleText } from "./schedule.js";
 import { SkipPeriods } from "./skips.js";
 import { canTrigger, isDisabled, leaseLeft, problemLines, renewedAgo, skipsToday, state, stateWords, waiters } from "./state.js";
 import { judged } from "./judge.js";
@@ -34,12 +35,13 @@ export class Details {
     this.advice = el("section", { hidden: true });
     const button = (name, text, style) => el("button", { type: "button", class: style, onclick: () => actions.act(name, id), text });
     this.trigger = button("trigger", "Trigger…", "quiet");
-    this.pause = button("pause", "Pause…", "quiet");
+    this.pause = el("button", { type: "button", class: "quiet", onclick: () => actions.act(this.pause.dataset.action, id) });
     this.cancel = button("cancel", "Cancel…", "quiet");
     this.release = button("release", "Release lock…", "quiet");
+    this.endSilence = button("end-silence", "End silence", "quiet");
     this.#record = new JobRecord(model, id);
     this.parts = [el("div", {}, this.why, this.remedy), this.#outputSection,
-      el("div", { class: "dialog-actions", "data-focus-fallback": "button" }, this.trigger, this.pause, this.cancel, this.release),
+      el("div", { class: "dialog-actions", "data-focus-fallback": "button" }, this.trigger, this.pause, this.cancel, this.release, this.endSilence),
       this.facts, this.#record.node, this.#skips.node,
       this.advice, el("details", {}, el("summary", { text: "Lock details" }), this.lockFacts)];
     this.draw();
@@ -65,6 +67,8 @@ export class Details {
     this.pause.hidden = indexer.removed;
     this.cancel.hidden = !canCancel(indexer);
     this.release.hidden = !indexer.lock?.held;
+    this.endSilence.hidden = !indexer.silence;
+    this.pause.dataset.action = indexer.lock?.paused ? "resume" : "pause";
     this.pause.textContent = indexer.lock?.paused ? "Resume" : "Pause…";
   }
 
@@ -89,6 +93,7 @@ export class Details {
     return [
       ...(indexer.description ? [["Description", indexer.description]] : []),
       ["State", `${badge}${sub ? `, ${sub}` : ""}`],
+      ...(indexer.silence ? [["Silenced", silenceText(indexer.silence)]] : []),
       ...(indexer.removed ? [["Configuration", "The job was removed, or only other nodes define it. It is listed until this run ends."]] : []),
       ["Command", lock?.command === "" ? "none" : (lock?.commandLine ?? lock?.command ?? "hidden until you enter the token")],
       ...(indexer.removed ? [] : [["Schedule", scheduleText(indexer)], ["Timeout", indexer.timeoutMs ? length(indexer.timeoutMs) : "none"]]),
@@ -144,7 +149,6 @@ function holder(lock) {
 
 function alive(indexer, now) {
   const rest = leaseLeft(indexer, now);
-  if (indexer.lock.unanswered) return "unknown, because this node reaches no lock store";
   if (rest === null) return "no expiry";
   if (state(indexer) === "revoked") return `revoked; expires in ${left(rest)}`;
   const renewed = ago(renewedAgo(indexer, now));
@@ -154,10 +158,12 @@ function alive(indexer, now) {
 
 const EXTRAS = { backlog: "Backlog", backlogFaults: "View faults", magentoLock: "Locked by another process", reindexes: "Reindexes", nextScheduledAt: "Next scheduled", nextExpectedAt: "Next expected" };
 
+const nextTime = (indexer, time) => dateAndTime(time) + (isSkipped(indexer, time) ? ", skipped because of the pause" : "");
+
 function extras(indexer) {
   const all = { ...indexer.lock };
   if (String(all.reindexes) === indexer.id) delete all.reindexes;
   if (Number.isFinite(all.backlog)) all.backlog = backlog(all);
   return Object.entries(EXTRAS).filter(([field]) => all[field] !== null && all[field] !== undefined && String(all[field]) !== "")
-    .map(([field, name]) => [name, field.endsWith("At") ? dateAndTime(at(all[field])) : local(Array.isArray(all[field]) ? all[field].join(", ") : all[field])]);
+    .map(([field, name]) => [name, field.endsWith("At") ? nextTime(indexer, at(all[field])) : local(Array.isArray(all[field]) ? all[field].join(", ") : all[field])]);
 }

@@ -1,7 +1,7 @@
 /* Saves a run's output as a file. The page fetches the chunks itself, because a plain link could not carry the token. */
 import * as ask from "./api.js";
 import { el } from "./dom.js";
-import { toast } from "./say.js";
+import { errorToast } from "./say.js";
 
 /** The browser reads the file after the click has returned. */
 const KEEP_FILE_MS = 60000;
@@ -22,7 +22,7 @@ export async function downloadOutput(run, report) {
   } catch (failure) {
     const text = `The download failed, and no file was saved: ${/** @type {Error} */ (failure).message}`;
     report(text);
-    toast(text); // The user may have left the run's page.
+    errorToast(`${run.indexer}: ${text}`); // The user may have left the run's page.
   }
 }
 

@@ -7,6 +7,8 @@ export function judged(event, model) {
     const { lost, cancelledBy } = model.runs.get(event.runId) ?? {};
     return { ...event, lost, cancelledBy };
   }
+  // After an immediate release, the node finds its lock missing or taken.
+  if (event.event === "lock-lost" && model.runs.get(event.runId)?.cancelledBy) return { ...event, cause: "revoked" };
   if (event.event !== "skipped" || event.reason !== "held" || !event.holder) return event;
   const time = at(event.at);
   const run = runThen(model, event, time);

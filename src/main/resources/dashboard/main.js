@@ -11,7 +11,7 @@ import { Model } from "./model.js";
 import { Navigation } from "./navigation.js";
 import { drawProblems } from "./problems.js";
 import { programs } from "./programs.js";
-import { announce } from "./say.js";
+import { announce, keepToastsOnTop } from "./say.js";
 import { servers } from "./servers.js";
 import { deploymentText } from "./state.js";
 import { stores } from "./stores.js";
@@ -43,6 +43,7 @@ let refreshing = 0;
 let retrying = 0;
 let verdictError = "";
 let picturesAt = 0;
+let lastOverview = null; // of the last complete load
 
 /** Loads everything anew: at first, after each reconnect, and now and then. */
 async function load() {
@@ -66,6 +67,11 @@ async function loadAll() {
   const known = new Set(recent.events.map((event) => JSON.stringify(event)));
   for (const event of waiting) if (!known.has(JSON.stringify(event))) model.event(event);
   drawAll();
+  if (lastOverview && model.hasRecoveredSince(lastOverview)) {
+    timeline.reload();
+    navigation.recovered();
+  }
+  lastOverview = { since: model.since, partial: model.partial };
   navigation.loaded();
   loadVerdicts();
 }
@@ -91,7 +97,7 @@ async function look() {
   if (document.hidden || !loaded) return;
   await connection.attempt("status", async () => {
     const answer = await ask.status();
-    if (model.isOutdatedBy(answer)) return load();
+    if (model.isOutdatedBy(answer) || model.hasRecoveredSince(model)) return load();
     for (const id of model.status(answer)) changed.add(id);
     later();
   });
@@ -181,4 +187,5 @@ setInterval(loadLocks, LOCKS_EVERY_MS);
 setInterval(() => !document.hidden && loaded && load(), RELOAD_EVERY_MS);
 document.addEventListener("visibilitychange", look);
 keepFocus();
+keepToastsOnTop();
 stream.run();

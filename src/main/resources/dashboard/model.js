@@ -1,7 +1,7 @@
 /* What the page knows. Filled from the overview, then from events; nothing here touches the document. */
 import { outdatesReport, reportedFrom } from "./contention.js";
 import { at } from "./times.js";
-import { closeFollowed, fold, foldStored } from "./runs.js";
+import { closeFollowed, fold, foldCancellations, foldStored } from "./runs.js";
 
 const MOST_RUNS = 30000;
 const STRIP = 20;
@@ -20,6 +20,7 @@ export class Model {
   programs = []; // who holds locks that are no indexers'
   servers = []; // {node, version, goneSince}; empty if unknown
   problems = [];
+  silences = [];
   deploymentWaitingOn = null;
   configuration = ""; // the node's hash
   partial = []; // why not all of the last 24 hours is known
@@ -50,6 +51,22 @@ export class Model {
     for (const store of answer.stores) this.stores.set(store.store, store);
     for (const group of answer.groups ?? []) this.groups.set(group.group, group);
     this.programs = answer.programs;
+    for (const { indexer, restartWaitMs } of answer.locks) {
+      const job = this.indexers.get(indexer);
+      if (job) job.restartWaitEnd = restartWaitMs ? at(answer.at) + restartWaitMs : 0;
+    }
+  }
+
+  /**
+   * Whether a store has returned since an overview was read.
+   * @param {{since: number, partial: string[]}} overview
+   */
+  hasRecoveredSince({ since, partial }) {
+    const stores = [...this.stores.values()];
+    if (stores.some((store) => store.answers && at(store.since) > since)) return true;
+    // The node's connection for the history can return later than the one for locks.
+    const redis = stores.filter(({ store }) => store.startsWith("redis"));
+    return redis.every((store) => store.answers) && partial.some((why) => why.startsWith("Redis is unavailable"));
   }
 
   /** Whether a status shows that the node has reloaded its jobs. */
@@ -61,6 +78,7 @@ export class Model {
   status(answer, receivedAt = Date.now()) {
     this.configuration = answer.configuration;
     this.problems = answer.problems;
+    this.silences = answer.silences ?? [];
     this.deploymentWaitingOn = answer.deploymentWaitingOn;
     const gone = Object.entries(answer.gone ?? {}).map(([node, goneSince]) => ({ node, goneSince }));
     this.servers = [...gone, ...(answer.nodes ?? [])];
@@ -69,6 +87,7 @@ export class Model {
       const indexer = this.indexers.get(lock.indexer);
       if (!indexer) continue;
       indexer.problems = problems.get(indexer.id) ?? [];
+      indexer.silence = this.silences.find(({ subject }) => subject === indexer.id);
       indexer.usualMs = lock.usualMs;
       // A reload can change it without changing the hash.
       indexer.description = lock.description;
@@ -76,21 +95,15 @@ export class Model {
       const lookedAt = receivedAt - (lock.ageMs ?? 0);
       // A read from before the last event would undo that event.
       if (indexer.lock && lookedAt < indexer.heardAt) continue;
-      indexer.lock = { ...this.#own(lock), lookedAt };
+      indexer.lock = { ...lock, lookedAt };
+      indexer.pauseEnd = lock.paused ? at(answer.at) - (lock.ageMs ?? 0) + lock.paused.remainingMs : 0;
+      for (const run of indexer.runs) run.unconfirmed = lock.held === null;
       if (lock.held === false && !lock.waiting) indexer.queued = [];
       foldStored(this.runs, lock, indexer.runs);
     }
     this.#forget();
     this.#strips();
     return this.indexers.keys();
-  }
-
-  /** When no store answers, this node still knows of the runs of its own, and this page of those before. */
-  #own(silent) {
-    if (silent.held !== null) return silent;
-    const lock = { lastRun: this.indexers.get(silent.indexer).lock?.lastRun, ...silent };
-    const run = [...this.runs.values()].find((each) => each.indexer === lock.indexer && each.node === this.node && !each.outcome && !each.end);
-    return run ? { ...lock, held: true, unanswered: true, holder: this.node, holderOwner: run.runId, remainingMs: null, intoRunMs: this.now() - run.start - (lock.ageMs ?? 0) } : lock;
   }
 
   /** Takes in events of the past, the newest first. */
@@ -100,6 +113,7 @@ export class Model {
       this.#store(event);
       this.#node(event);
     }
+    foldCancellations(this.runs, events);
     closeFollowed(this.runs);
     this.#forget();
     this.#strips();
@@ -134,7 +148,7 @@ export class Model {
     }
     switch (event.event) {
       case "lock-won":
-        indexer.lock = { ...present, held: true, holder: event.node, holderOwner: event.owner, remainingMs: event.ttlMs, intoRunMs: 0, lookedAt: Date.now(), waiting: null, unanswered: false, alive: true, stopping: false, state: "running", blockedBy: null };
+        indexer.lock = { ...present, held: true, holder: event.node, holderOwner: event.owner, remainingMs: event.ttlMs, intoRunMs: 0, lookedAt: Date.now(), waiting: null, alive: true, stopping: false, state: "running", blockedBy: null };
         indexer.queued = [];
         this.#strip(indexer, run);
         break;
@@ -143,7 +157,7 @@ export class Model {
         this.#strip(indexer, run);
         break;
       case "lock-lost":
-        indexer.lock = { ...present, held: false, holder: null, remainingMs: null };
+        indexer.lock = { ...present, held: false, holder: null, holderOwner: null, remainingMs: null };
         break;
       case "queued":
         indexer.queued = [...indexer.queued.filter((each) => each.node !== event.node), event];

@@ -1,6 +1,6 @@
 /* Shows what the address names: the overview, a job's dialog above it, or a run's page in its place. */
 import { Details } from "./details.js";
-import { el, required } from "./dom.js";
+import { el, required, say } from "./dom.js";
 import { addressed, LAST_NIGHT } from "./links.js";
 import { RunPage } from "./runpage.js";
 import { toast } from "./say.js";
@@ -15,6 +15,7 @@ export class Navigation {
   #overviewScrollY = 0;
   #overview = required("overview");
   #runPage = required("run");
+  #skipLink = required("skip-link");
   #dialog = /** @type {HTMLDialogElement} */ (required("details"));
 
   /**
@@ -30,6 +31,7 @@ export class Navigation {
     history.scrollRestoration = "manual";
     addEventListener("hashchange", () => this.#started && this.#open());
     this.#dialog.addEventListener("close", () => this.#dialogClosed());
+    this.#skipLink.addEventListener("click", (click) => this.#skipToContent(click));
     required("last-night").addEventListener("click", () => location.hash === LAST_NIGHT && this.#showLastNight());
   }
 
@@ -41,6 +43,21 @@ export class Navigation {
     } else if (this.#view instanceof Details && !this.model.indexers.has(this.#view.id)) {
       this.#dialog.close();
     }
+  }
+
+  /** Call when a store has returned. */
+  recovered() {
+    if (this.#view instanceof RunPage) this.#view.recovered();
+  }
+
+  /**
+   * Following the link would change the address, and thus the view.
+   * @param {Event} click
+   */
+  #skipToContent(click) {
+    click.preventDefault();
+    const content = this.#view instanceof RunPage ? this.#view.heading : required("indexers");
+    content.focus();
   }
 
   /** @param {Set<string>} changed the names of jobs */
@@ -68,6 +85,7 @@ export class Navigation {
     this.#dialog.close();
     if (job) toast(`${job} is not configured on ${this.model.node}.`);
     if (location.hash === LAST_NIGHT && (fromOverview || !this.timeline.showsNight())) this.#showLastNight();
+    if (location.hash !== LAST_NIGHT && this.timeline.showsNight()) this.timeline.showRecent();
   }
 
   /**
@@ -82,6 +100,7 @@ export class Navigation {
     this.#runPage.replaceChildren(...page.parts);
     this.#overview.hidden = true;
     this.#runPage.hidden = false;
+    say(this.#skipLink, "Skip to the run");
     document.title = `${job}, run ${runId} · ${TITLE}`;
     scrollTo(0, 0);
     page.heading.focus({ preventScroll: true });
@@ -92,6 +111,7 @@ export class Navigation {
     this.#runPage.hidden = true;
     this.#runPage.replaceChildren();
     this.#overview.hidden = false;
+    say(this.#skipLink, "Skip to the jobs");
     document.title = TITLE;
     this.timeline.draw();
     scrollTo(0, this.#overviewScrollY);

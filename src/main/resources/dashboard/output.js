@@ -6,6 +6,7 @@ import * as ask from "./api.js";
 import { el, say } from "./dom.js";
 import { downloadOutput } from "./download.js";
 import { overwritten } from "./printable.js";
+import { Retry } from "./retry.js";
 import { whole } from "./times.js";
 import { token } from "./token.js";
 
@@ -18,12 +19,11 @@ import { token } from "./token.js";
  * @property {string} [partial] why this is not the whole output
  */
 
-const POLL_MS = 2000;
 const SILENCE_SHOWN_MS = 60000;
+const LOADING = "Loading…";
 
 export class Output {
-  #timer = 0;
-  #closed = false;
+  #retry = new Retry();
   /** @type {string | null} the token that was missing or refused */
   #refusedToken = null;
   /** The offsets of the parts up to the visible one. */
@@ -63,8 +63,7 @@ export class Output {
   }
 
   close() {
-    this.#closed = true;
-    clearTimeout(this.#timer);
+    this.#retry.close();
   }
 
   /** Call when the run has ended, or turns out to be still running. */
@@ -74,15 +73,17 @@ export class Output {
     this.#refusedToken = null;
     this.#unlock.hidden = true;
     const running = this.isRunning();
-    let failed = false;
+    if (this.#part.hidden && this.#tail.hidden && !this.#note.textContent) say(this.#note, LOADING);
+    // Output can be missing or partial only because a node or a store is down.
+    let complete = false;
     try {
-      if (!running || !(await this.#follow())) await this.#showStored();
+      if (running && (await this.#follow())) this.#retry.reset();
+      else complete = await this.#showStored();
     } catch (failure) {
       if (this.#report(failure, tried)) return;
-      failed = /** @type {ask.ApiError} */ (failure).status !== 404;
     }
-    clearTimeout(this.#timer);
-    if ((running || failed) && !this.#closed) this.#timer = setTimeout(() => this.reload(), POLL_MS);
+    if (complete) this.#retry.reset();
+    if (running || !complete) this.#retry.later(() => this.reload());
   }
 
   /** Shows the last lines of a running job, and returns whether they are available. */
@@ -97,15 +98,19 @@ export class Output {
     return true;
   }
 
-  /** The end usually explains a failure, so it is shown too unless the first part contains it. */
+  /**
+   * Returns whether the visible part is complete. The end usually explains a failure, so it is shown too unless the
+   * first part contains it. Lines that cannot be loaded again stay visible.
+   */
   async #showStored() {
     let isWhole = false;
     try {
-      await this.#showPart(this.#offsets);
-      isWhole = this.#offsets.length === 1 && this.#nextOffset === undefined;
+      const { text, partial } = await this.#showPart(this.#offsets);
+      isWhole = this.#offsets.length === 1 && this.#nextOffset === undefined && Boolean(text || !partial);
+      return !partial;
     } finally {
       const { text } = isWhole ? { text: "" } : await ask.output(this.run).catch(() => ({}));
-      this.#showTail(text ?? "");
+      if (text !== undefined) this.#showTail(text);
     }
   }
 
@@ -117,21 +122,24 @@ export class Output {
     this.#offsets = offsets;
     this.#nextOffset = chunk.next;
     say(this.#note, chunk.partial ? `Partial output: ${chunk.partial}` : "");
-    say(this.#part, chunk.text || (isWhole && !chunk.partial ? "The run printed nothing." : ""));
+    const before = this.#part.textContent;
+    say(this.#part, overwritten(chunk.text) || (isWhole && !chunk.partial ? "The run printed nothing." : ""));
     say(this.#position, isWhole ? "" : `Part ${offsets.length}${chunk.next === undefined ? ` of ${offsets.length}` : ""}`);
     this.#part.hidden = !this.#part.textContent;
     this.#download.hidden = false;
     this.#previous.hidden = this.#next.hidden = isWhole;
     this.#previous.disabled = offsets.length === 1;
     this.#next.disabled = chunk.next === undefined;
-    this.#part.scrollTop = isWhole ? this.#part.scrollHeight : 0;
+    if (this.#part.textContent !== before) this.#part.scrollTop = isWhole ? this.#part.scrollHeight : 0;
+    return chunk;
   }
 
   /** @param {number[]} offsets */
   async #turnTo(offsets) {
     if (this.#turning) return;
     this.#turning = true;
-    await this.#showPart(offsets).catch((failure) => this.#report(failure, token.get()));
+    const chunk = await this.#showPart(offsets).catch((failure) => void this.#report(failure, token.get()));
+    if (!chunk || chunk.partial) this.#retry.later(() => this.reload());
     this.#turning = false;
   }
 
@@ -166,6 +174,7 @@ export class Output {
   #lock(refusedToken) {
     this.#refusedToken = refusedToken;
     this.#unlock.hidden = false;
+    if (this.#note.textContent === LOADING) say(this.#note, "");
   }
 }
 

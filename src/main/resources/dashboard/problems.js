@@ -20,6 +20,8 @@ import { token } from "./token.js";
  * @property {string | null} silenceReason
  */
 
+/** @typedef {Pick<Problem, "subject" | "silencedUntil" | "silencedBy" | "silenceReason">} Silence */
+
 /** @typedef {(action: "silence" | "end-silence", subject: string) => void} Act */
 
 const phone = matchMedia("(max-width: 40rem)");
@@ -38,13 +40,13 @@ export function problemText(problem) {
 }
 
 /**
- * Lists the problems, the critical ones first. Remedies, silenced problems and recommendations are folded away.
- * @param {{problems: Problem[], indexers: Map<string, unknown>}} model
+ * Lists the problems, the critical ones first. Remedies, silences and recommendations are folded away.
+ * @param {{problems: Problem[], silences: Silence[], indexers: Map<string, unknown>}} model
  * @param {Act} act
  */
 export function drawProblems(model, act) {
   const recommendations = drawAdvice(model);
-  const key = JSON.stringify([model.problems, recommendations, phone.matches, expanded, hasToken()]);
+  const key = JSON.stringify([model.problems, model.silences, recommendations, phone.matches, expanded, token.isUsable()]);
   if (key === drawn) return;
   drawn = key;
   const list = required("attention-list");
@@ -56,23 +58,20 @@ export function drawProblems(model, act) {
     node.hidden = !expanded && folded.includes(problem);
     return node;
   });
-  list.replaceChildren(...items);
+  const idle = model.silences.filter((silence) => !problems.some(({ subject }) => subject === silence.subject));
+  list.replaceChildren(...items, ...idle.map((silence) => silenceItem(silence, act)));
   list.classList.toggle("folded", !expanded);
   required("advice-list").hidden = !expanded || recommendations === 0;
 
   const toggle = required("more-problems");
-  toggle.hidden = problems.length + recommendations === 0;
+  toggle.hidden = problems.length + idle.length + recommendations === 0;
   toggle.setAttribute("aria-expanded", String(expanded));
-  say(toggle, expanded ? "Show less" : foldedText(folded, recommendations));
+  say(toggle, expanded ? "Show less" : foldedText([...folded, ...idle], recommendations));
   toggle.onclick = () => {
     expanded = !expanded;
     drawProblems(model, act);
   };
   phone.onchange = () => drawProblems(model, act);
-}
-
-function hasToken() {
-  return token.fromProxy || Boolean(token.get());
 }
 
 /** @param {Problem} problem */
@@ -81,7 +80,7 @@ function rank({ silencedUntil, severity }) {
 }
 
 /**
- * @param {Problem[]} folded
+ * @param {(Silence & {kind?: string})[]} folded
  * @param {number} recommendations
  */
 function foldedText(folded, recommendations) {
@@ -95,9 +94,9 @@ function foldedText(folded, recommendations) {
   return parts.filter(Boolean).join(" · ") || "Show details";
 }
 
-/** @param {Problem[]} problems */
+/** @param {{subject: string, kind?: string}[]} problems */
 function names(problems) {
-  return problems.map(({ subject, kind }) => `${subject} (${kind})`).join(", ");
+  return problems.map(({ subject, kind }) => (kind ? `${subject} (${kind})` : subject)).join(", ");
 }
 
 /**
@@ -110,7 +109,7 @@ function item(problem, isJob, act) {
   const text = problemText(problem);
   const headline = isJob && text.startsWith(subject) ? [jobLink(subject, { "data-focus": `job ${kind} ${subject}` }), text.slice(subject.length)] : [text];
   const label = `${severity} · ${kind}${since ? ` since ${moment(at(since))}` : ""}`;
-  const hidesOutput = runId && !problem.output && ["failing", "unexpected-output"].includes(kind) && !hasToken();
+  const hidesOutput = runId && !problem.output && ["failing", "unexpected-output"].includes(kind) && !token.isUsable();
   const hint = hidesOutput ? el("span", { class: "sub problem-hint", text: " Enter the token to see the reason." }) : null;
   const tone = severity === "critical" ? "bad" : "warn";
   const runLink = runId ? el("a", { "class": "problem-run", "href": toRun({ indexer: subject, runId }), "data-focus": `run ${kind} ${subject}`, "text": "View run" }) : null;
@@ -126,10 +125,26 @@ function item(problem, isJob, act) {
 }
 
 /**
- * @param {Problem} problem
+ * A silence outlasts the problem that it was set for, and would hide the next one.
+ * @param {Silence} silence
  * @param {Act} act
  */
-function silenceButton({ kind, subject, silencedUntil }, act) {
+function silenceItem(silence, act) {
+  return el(
+    "li",
+    { "data-tone": "dim", "data-subject": silence.subject, "hidden": !expanded },
+    el("span", { class: "problem-text", text: `New problems of ${silence.subject} are not notified` }),
+    el("span", { class: "sub problem-label", text: "no problem now" }),
+    el("span", { class: "problem-actions" }, silenceButton(silence, act)),
+    silenceNote(silence),
+  );
+}
+
+/**
+ * @param {Silence & {kind?: string}} problem
+ * @param {Act} act
+ */
+function silenceButton({ kind = "silence", subject, silencedUntil }, act) {
   return el("button", {
     "type": "button",
     "class": "quiet",
@@ -140,9 +155,12 @@ function silenceButton({ kind, subject, silencedUntil }, act) {
   });
 }
 
-/** @param {Problem} problem */
-function silenceNote({ silencedUntil, silencedBy, silenceReason }) {
-  if (!silencedUntil) return null;
-  const reason = silenceReason ? `: ${silenceReason}` : "";
-  return el("div", { class: "sub silence", text: `Silenced until ${dateAndTime(at(silencedUntil))} by ${silencedBy}${reason}` });
+/** @param {Silence} silence */
+function silenceNote(silence) {
+  return silence.silencedUntil ? el("div", { class: "sub silence", text: `Silenced ${silenceText(silence)}` }) : null;
+}
+
+/** @param {Silence} silence */
+export function silenceText({ silencedUntil, silencedBy, silenceReason }) {
+  return `until ${dateAndTime(at(silencedUntil))} by ${silencedBy}${silenceReason ? `: ${silenceReason}` : ""}`;
 }

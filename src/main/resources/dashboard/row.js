@@ -11,7 +11,7 @@ import { backlog, outcome } from "./words.js";
 export class Row {
   #drawn = {};
 
-  /** `act(name, id)`: trigger · pause (which also resumes) · cancel */
+  /** `act(name, id)`: trigger · pause · resume · cancel */
   constructor(indexer, act) {
     this.id = indexer.id;
     this.visible = true;
@@ -28,7 +28,7 @@ export class Row {
     this.triggerButton = button("trigger", "Trigger");
     this.cancelButton = button("cancel", "Cancel", "trigger");
     this.pauseButton = button("pause", "Pause");
-    this.resumeButton = button("pause", "Resume");
+    this.resumeButton = button("resume", "Resume", "pause");
     this.node = el("div", { role: "row", class: "row", "data-indexer": indexer.id, "data-focus-fallback": ".name" },
       cell("name", "Job", jobLink(indexer.id, { class: "name" }), this.description),
       cell("state", "State", this.badge, this.tags, this.sub),
@@ -71,6 +71,7 @@ export class Row {
     // The list of problems has the details, so the row only names their kinds.
     const tags = [...new Set(indexer.problems.map((problem) => problem.kind))].filter((kind) => kind !== badge);
     if (indexer.lock?.paused && present !== "paused" && !tags.includes("paused")) tags.unshift("paused");
+    if (indexer.silence) tags.push("silenced");
     if (isDisabled(indexer) && present !== "disabled") tags.unshift("disabled");
     if (indexer.removed) tags.unshift("not in this configuration");
     this.#once("tags", tags.join(), () => this.tags.replaceChildren(...tags.map((text) => el("span", { class: "tag", text }))));

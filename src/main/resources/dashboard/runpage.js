@@ -4,7 +4,8 @@ import { el, say } from "./dom.js";
 import { eventItems } from "./feed.js";
 import { jobLink } from "./links.js";
 import { Output } from "./output.js";
-import { fold } from "./runs.js";
+import { Retry } from "./retry.js";
+import { fold, foldCancellations } from "./runs.js";
 import { runName } from "./scope.js";
 import { dateAndTime, length, whole } from "./times.js";
 import { token } from "./token.js";
@@ -29,7 +30,6 @@ import { kind, outcome, sender } from "./words.js";
  * @property {boolean} [stored] known only from the job's ledger, which has no exit code
  */
 
-const RETRY_AFTER_MS = 3000;
 const FACTS = ["Job", "Node", "Started", "Duration", "Outcome", "Exit code", "Trigger", "Run"];
 
 export class RunPage {
@@ -47,7 +47,8 @@ export class RunPage {
   #errorLine = "";
   #reason = el("p", { class: "why run-reason" });
   #closed = false;
-  #retryTimer = 0;
+  #retry = new Retry();
+  #errorLineRetry = new Retry();
   #body = el("div", { class: "run-body" }, el("p", { class: "muted", text: "Loading…" }));
   #events = el("ol", { class: "moments" });
   #facts = new Map(FACTS.map((name) => [name, el("dd", { "data-fact": name })]));
@@ -78,14 +79,7 @@ export class RunPage {
     return live;
   }
 
-  /** @param {() => unknown} load */
-  #retryLater(load) {
-    clearTimeout(this.#retryTimer);
-    this.#retryTimer = setTimeout(() => this.#closed || load(), RETRY_AFTER_MS);
-  }
-
   async #load() {
-    clearTimeout(this.#retryTimer);
     if (!this.#run() || this.#run()?.stored) {
       try {
         const { events } = await ask.run(this.id, this.runId);
@@ -107,12 +101,15 @@ export class RunPage {
     const text = status === 404 ? message : `Run ${this.runId} could not be loaded: ${message}`;
     const retry = () => (status === 401 ? this.askToken(() => this.#load()) : this.#load());
     const button = el("button", { "type": "button", "class": "quiet", "data-focus": "retry", "onclick": retry, "text": status === 401 ? "Enter the token" : "Try again" });
-    this.#body.replaceChildren(el("div", { class: "panel" }, el("p", { class: "error", role: "alert", text }), el("p", {}, button)));
-    if (status !== 404) this.#retryLater(() => this.#load());
+    const panel = el("div", { class: "panel" }, el("p", { class: "error", role: "alert", text }), el("p", {}, button));
+    if (!panel.isEqualNode(this.#body.firstChild)) this.#body.replaceChildren(panel);
+    // A run is also not found while Redis or its node is down.
+    this.#retry.later(() => this.#load());
   }
 
   /** @param {Run} run */
   #show(run) {
+    this.#retry.reset();
     this.#output?.close();
     this.#fetched ??= run; // The model forgets old runs.
     this.#output = new Output(run, () => this.#isRunning(this.#run() ?? run), this.askToken);
@@ -135,6 +132,13 @@ export class RunPage {
     this.tick();
     const run = this.#run();
     if (run && this.#output && (this.#isRunning(run) || run.outcome !== this.#outcomeOfEvents)) this.#drawEvents(run);
+  }
+
+  /** Call when a store has returned. */
+  recovered() {
+    const run = this.#run();
+    if (this.#output && run?.outcome) this.#drawEvents(run);
+    else this.#load();
   }
 
   tick() {
@@ -170,7 +174,9 @@ export class RunPage {
     if (!known && (token.fromProxy || token.get()) && this.#errorLineToken !== token.get()) {
       this.#errorLineToken = token.get();
       // The output section reports a failure of the same request.
-      this.#errorLine = (await ask.output(run).catch(() => ({}))).errorLine ?? "";
+      const { errorLine } = await ask.output(run).catch(() => ({}));
+      this.#errorLine = errorLine ?? "";
+      if (errorLine === undefined) this.#errorLineRetry.later(() => (this.#errorLineToken = undefined));
     }
     say(this.#reason, known || this.#errorLine);
   }
@@ -192,15 +198,21 @@ export class RunPage {
     const ownOnly = !run.end && !this.#isRunning(run) && this.#ownEvents.length > 0;
     try {
       const { events } = ownOnly ? { events: [] } : await ask.history({ indexer: run.indexer, since, until, skips: true, limit: 200 });
-      this.#events.replaceChildren(...eventItems(events.length > 0 ? events : this.#ownEvents, this.model));
+      // The model lacks old runs, and a run's own events may not say that it was cancelled.
+      const runs = new Map(this.model.runs).set(run.runId, run);
+      foldCancellations(runs, events);
+      this.#events.replaceChildren(...eventItems(events.length > 0 ? events : this.#ownEvents, { runs, indexers: this.model.indexers }));
+      this.tick();
     } catch (failure) {
       this.#events.replaceChildren(el("li", { class: "error note", text: `The events could not be loaded: ${/** @type {Error} */ (failure).message}` }));
-      this.#retryLater(() => this.#drawEvents(this.#run() ?? run));
+      this.#retry.later(() => this.#drawEvents(this.#run() ?? run));
     }
   }
 
   close() {
     this.#closed = true;
+    this.#retry.close();
+    this.#errorLineRetry.close();
     this.#output?.close();
   }
 }

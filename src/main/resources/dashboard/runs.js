@@ -22,6 +22,13 @@ export function fold(runs, event) {
   return run;
 }
 
+/** Marks the runs that these events cancel. A run may be known only from events that follow its cancellation. */
+export function foldCancellations(runs, events) {
+  for (const event of events) {
+    if (event.event === "lock-revoked") cancelled(runs, event);
+  }
+}
+
 /** The owner token ends with the run's id. */
 function cancelled(runs, { holderOwner, by }) {
   const run = runs.get(String(holderOwner).split(":").at(-1));
@@ -71,6 +78,7 @@ export function foldStored(runs, job, known) {
   }
   const run = runs.get(runId);
   const end = at(last.endedAt);
+  if (outcome === "revoked") run.cancelledBy ??= detail;
   if (outcome && !run.outcome) Object.assign(run, { outcome, detail, end, durationMs: last.durationMs ?? end - start });
 }
 

@@ -7,10 +7,30 @@ const WORTH_HEARING = new Set(["lock-lost", "lock-revoked", "store-down", "store
 let waiting = [];
 let spoken = 0;
 
+const toasts = byId("toasts");
+
+/** Keeps the messages inside a job's open dialog, which would otherwise cover them. Call once. */
+export function keepToastsOnTop() {
+  const dialog = byId("details");
+  const place = () => {
+    const parent = dialog.open ? dialog : document.body;
+    if (toasts.parentNode !== parent) parent.append(toasts);
+  };
+  new MutationObserver(place).observe(dialog, { childList: true, attributeFilter: ["open"] });
+}
+
 export function toast(text) {
   const node = el("div", { class: "toast", text });
-  byId("toasts").append(node);
+  toasts.append(node);
   setTimeout(() => node.remove(), 8000);
+}
+
+/** Shows an error until the user dismisses it. */
+export function errorToast(text) {
+  const dismiss = el("button", { type: "button", class: "quiet", text: "Dismiss", onclick: () => node.remove() });
+  const node = el("div", { class: "toast", role: "alert" }, el("span", { text }), dismiss);
+  [...toasts.children].find((other) => other.textContent === node.textContent)?.remove();
+  toasts.append(node);
 }
 
 /** Lets a screen reader say what of an event nobody should miss. */

@@ -9,6 +9,7 @@ import { at, length, moment } from "./times.js";
  * @property {Schedule[]} expectSchedules
  * @property {number | null} expectEveryMs
  * @property {string[]} after
+ * @property {number} [pauseEnd] by the server's clock
  * @property {{startable?: boolean, nextScheduledAt?: string | null, nextExpectedAt?: string | null} | null} lock the job's entry in /api/status
  */
 
@@ -30,11 +31,20 @@ function cronText(schedules) {
  * As in `status`, a tilde marks a run that is expected, but that no node schedules.
  * @param {Job} job
  */
-export function nextText({ schedules = [], expectSchedules = [], lock }) {
+export function nextText(job) {
+  const { schedules = [], expectSchedules = [], lock } = job;
   const zone = hasOtherZone(schedules.length > 0 ? schedules : expectSchedules) ? " (your time)" : "";
-  if (lock?.nextScheduledAt) return `next ${moment(at(lock.nextScheduledAt))}${zone}`;
-  return lock?.nextExpectedAt ? `next ~${moment(at(lock.nextExpectedAt))}${zone}` : "";
+  const time = at(lock?.nextScheduledAt ?? lock?.nextExpectedAt);
+  if (Number.isNaN(time)) return "";
+  return `${isSkipped(job, time) ? "skips" : "next"} ${lock?.nextScheduledAt ? "" : "~"}${moment(time)}${zone}`;
 }
+
+/**
+ * Whether the job is still paused at this time.
+ * @param {Job} job
+ * @param {number} time
+ */
+export const isSkipped = ({ pauseEnd = 0 }, time) => time < pauseEnd;
 
 /** @param {Job} job */
 export function scheduleText({ schedules = [], expectSchedules = [], expectEveryMs, after, lock }) {

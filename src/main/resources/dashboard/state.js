@@ -1,7 +1,7 @@
 /* How an indexer stands, from what is known of it. Pure. */
 import { problemText } from "./problems.js";
 import { ago, left, length, whole } from "./times.js";
-import { outcome, revoked } from "./words.js";
+import { outcome, revoked, whyQueued } from "./words.js";
 
 /** How much of the lease is left now; null when it has no end or nobody holds it. */
 export function leaseLeft(indexer, now = Date.now()) {
@@ -75,8 +75,7 @@ export function stateWords(indexer, model, now = Date.now()) {
   const lock = indexer.lock;
   const last = indexer.runs[0];
   switch (state(indexer)) {
-    case "running": if (lock.unanswered) return [`running on ${lock.holder}`, "this node reaches no lock store"];
-      return [`running on ${lock.holder}`, progress(indexer, now)];
+    case "running": return [`running on ${lock.holder}`, progress(indexer, now)];
     case "locked": return ["locked", `by ${lock.blockedBy}${lock.waiting || indexer.queued.length ? "; a run is queued" : ""}`];
     case "silent": return [`held by ${lock.holder}`, leaseLeft(indexer, now) > 0
       ? `no heartbeat for ${whole(renewedAgo(indexer, now))}; the lock expires in ${left(leaseLeft(indexer, now))}` : "the lease has expired; another node may take over"];
@@ -119,7 +118,11 @@ function waitingFor(indexer, model) {
   const busy = peers(indexer, model).find((other) => other.lock?.held);
   const group = indexer.groups.find((each) => model.groups.get(each)?.held);
   if (!busy && group) return `for group ${group}, held by ${groupHolder(model.groups.get(group))}`;
-  return busy ? `for ${busy.id} on ${busy.lock.holder ?? "another program"}, in the same group` : "for a node to start it";
+  if (busy) return `for ${busy.id} on ${busy.lock.holder ?? "another program"}, in the same group`;
+  const restartWait = indexer.restartWaitEnd - model.now();
+  if (restartWait > 0) return `for a restarted lock store, which grants locks in ${left(restartWait)}`;
+  const queued = indexer.queued.at(-1);
+  return ["recovery", "store"].includes(queued?.reason) ? `because ${whyQueued(queued)}` : "for a node to start it";
 }
 
 const groupHolder = (lock) => lock.holder ?? (revoked(lock.holderOwner) ? "a run that is stopping" : lock.holderOwner);

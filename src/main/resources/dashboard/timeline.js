@@ -10,7 +10,7 @@ import { fetchRunEvents } from "./runhistory.js";
 import { drawRunsTable } from "./runstable.js";
 import { runName } from "./scope.js";
 import { axisTimes, dateAndTime, lastNight, length, moment } from "./times.js";
-import { mysqlOnly, outcome, whyStarted } from "./words.js";
+import { isUnknown, mysqlOnly, outcome, whyStarted } from "./words.js";
 
 const HOUR = 3600000;
 const RETRY_AFTER_MS = 3000;
@@ -66,6 +66,11 @@ export class Timeline {
     this.#rangeChanged();
   }
 
+  showRecent() {
+    byId("range").value = "0";
+    this.#rangeChanged();
+  }
+
   showsNight() {
     return this.#night !== null;
   }
@@ -85,7 +90,7 @@ export class Timeline {
     this.#caughtUpAt = now;
   }
 
-  async #load() {
+  async reload() {
     const load = ++this.#loads;
     this.#loading = true;
     let gap;
@@ -97,7 +102,7 @@ export class Timeline {
       if (this.#night && !this.#fixed) this.#nightJobs = (await ask.overviewDueFrom(this.#night[0])).indexers;
     } catch (failure) {
       gap = `Runs may be missing, because the history could not be loaded: ${failure.message}`;
-      setTimeout(() => load === this.#loads && this.#load(), RETRY_AFTER_MS);
+      setTimeout(() => load === this.#loads && this.reload(), RETRY_AFTER_MS);
     }
     if (load !== this.#loads) return;
     this.#loading = false;
@@ -109,7 +114,7 @@ export class Timeline {
   #show(stretch) {
     this.#fixed = stretch;
     byId("timeline-back").hidden = !stretch;
-    this.#load();
+    this.reload();
     this.draw();
   }
 
@@ -208,7 +213,8 @@ export class Timeline {
     key.preventDefault();
     if (!step) return this.#click();
     const runs = this.runs().sort((a, b) => a.start - b.start);
-    const place = this.#chosen ? runs.indexOf(this.#chosen) + step : step < 0 ? runs.length - 1 : 0;
+    const outside = step < 0 ? runs.length : -1;
+    const place = (this.#chosen ? runs.indexOf(this.#chosen) : outside) + step;
     this.#choose(runs[Math.max(0, Math.min(runs.length - 1, place))] ?? null);
   }
 
@@ -222,6 +228,7 @@ export class Timeline {
 
 /** A run in a sentence. */
 export function runWords(run, now) {
-  const how = run.outcome ? `${outcome(run)} after ${length((run.end ?? now) - run.start)}` : `running for ${length(now - run.start)}`;
+  let how = run.outcome ? `${outcome(run)} after ${length((run.end ?? now) - run.start)}` : `running for ${length(now - run.start)}`;
+  if (isUnknown(run)) how = outcome(run);
   return `${runName(run)} on ${run.node}, from ${moment(run.start)}: ${how} (${whyStarted(run)})${mysqlOnly(run) ? "; held in MySQL only" : ""}.`;
 }

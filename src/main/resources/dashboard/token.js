@@ -5,6 +5,8 @@
 const STORAGE_KEY = `token ${location.pathname}`;
 
 let known = withStorage((storage) => storage.getItem(STORAGE_KEY)) ?? "";
+/** @type {string | null} the token that the node has refused in its latest response */
+let refused = null;
 const listeners = [];
 
 /**
@@ -23,6 +25,8 @@ export const token = {
   /** Whether a proxy adds the token to every request. */
   fromProxy: false,
   get: () => known,
+  /** Whether the page has a token that the node has not refused. */
+  isUsable: () => token.fromProxy || (Boolean(known) && known !== refused),
   set(value) {
     known = value;
     for (const listener of listeners) listener();
@@ -44,7 +48,11 @@ export const token = {
     // A change that was not refused has been made and must not be repeated.
     if (!known || !challenge || (method !== "GET" && answer.status !== 401)) return answer;
     await answer.body?.cancel(); // it may be a stream of events
-    return send(url, options, await proof(challenge, `${method} ${path}`));
+    const tried = known;
+    const proven = await send(url, options, await proof(challenge, `${method} ${path}`));
+    if (proven.headers.has("WWW-Authenticate")) refused = tried;
+    else if (proven.ok && refused === tried) refused = null;
+    return proven;
   },
 };
 

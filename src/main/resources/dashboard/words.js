@@ -3,6 +3,9 @@ import { lastRenewed } from "./judge.js";
 import { runName } from "./scope.js";
 import { left, length, local, moment } from "./times.js";
 
+/** The detail of a cancelled run's released event. */
+const REVOKED = /^revoked(?: by (.+))?$/s;
+
 /** Why a trigger was skipped. */
 export function whySkipped(skip) {
   const reasons = {
@@ -58,18 +61,22 @@ export function backlog(job) {
 /** What a run's end is called, and how that was judged. */
 export function outcome(run) {
   if (isCancelled(run)) {
-    // The ledger has the operator in its detail.
-    const by = run.outcome === "revoked" ? run.detail : run.cancelledBy;
+    // The ledger's detail is the operator's name.
+    const by = run.outcome === "revoked" ? run.detail : run.cancelledBy ?? REVOKED.exec(run.detail)?.[1];
     return by ? `cancelled by ${by}` : "cancelled";
   }
   return ending(run) + (typeof run.detail === "string" && run.detail ? ` (${run.detail})` : "");
 }
 
 function isCancelled({ outcome, lost, detail, cancelledBy }) {
-  return outcome === "revoked" || (outcome === "lock-lost" && (Boolean(cancelledBy) || [lost, detail].includes("revoked")));
+  return outcome === "revoked" || (outcome === "lock-lost" && (Boolean(cancelledBy) || lost === "revoked" || REVOKED.test(detail)));
 }
 
+/** Whether the run has no result, and no lock store can confirm that it is still running. */
+export const isUnknown = (run) => !run.outcome && Boolean(run.unconfirmed);
+
 function ending(run) {
+  if (isUnknown(run)) return "state unknown";
   if (!run.outcome) return run.end ? "ended" : "running";
   if (run.outcome === "failed" && run.exitCode) return `failed, exit code ${run.exitCode}`;
   if (run.outcome === "abandoned" && run.unreported && !run.takenOver) return "result unknown";
@@ -102,9 +109,10 @@ export function kind(run) {
 export function counts(runs) {
   const groups = Map.groupBy(runs, (run) => {
     if (isCancelled(run)) return "cancelled";
+    if (isUnknown(run)) return "unknown";
     return run.outcome === "deferred" ? "deferred" : kind(run).replace("cut", "interrupted");
   });
-  return ["succeeded", "failed", "interrupted", "cancelled", "deferred", "running"].filter((word) => groups.has(word))
+  return ["succeeded", "failed", "interrupted", "cancelled", "deferred", "running", "unknown"].filter((word) => groups.has(word))
     .map((word) => `${groups.get(word).length.toLocaleString("en")} ${word}`).join(", ");
 }
 
@@ -136,7 +144,7 @@ export function line(event) {
   }
 }
 
-function whyQueued(event) {
+export function whyQueued(event) {
   const reasons = {
     group: "another job in its group runs first",
     deployment: "a deployment runs first",

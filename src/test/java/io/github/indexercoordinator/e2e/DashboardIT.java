@@ -92,6 +92,7 @@ final class DashboardIT {
         page.press("Enter");
         page.awaitText("#ask-title", "Run price now?");
         page.press("Enter");
+        page.awaitText("#details .toast", "price has started on web1.");
         page.awaitText(PRICE + " .badge", "running on web1");
         page.press("Escape");
         page.await("!document.getElementById('details').open");
