@@ -106,7 +106,8 @@ public record LastRun(long fence, String ownerToken, int tries, RunInfo info) {
                 fence,
                 ownerToken,
                 tries,
-                info.ended(RunOutcome.NEVER_STARTED, RunOutcome.NEVER_STARTED_DETAIL, atMillis, id()));
+                info.withoutFailureOf(id())
+                        .ended(RunOutcome.NEVER_STARTED, RunOutcome.NEVER_STARTED_DETAIL, atMillis, id()));
     }
 
     /**

@@ -207,7 +207,11 @@ public record Ledger(
         RunInfo run = last.info();
         boolean failedItself =
                 run.failures().times() > 0 && run.failures().runId().equals(last.id());
-        if (failedItself || !run.failures().precede(known.last.info().failures())) {
+        boolean withdrawn =
+                run.neverStarted() && known.last.info().failures().runId().equals(last.id());
+        if (failedItself
+                || withdrawn
+                || !run.failures().precede(known.last.info().failures())) {
             return false;
         }
         long knownEnd = Math.max(RunStats.of(known).endedAtMillis(), known.endOfArchivedRun());

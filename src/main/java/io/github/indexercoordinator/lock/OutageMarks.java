@@ -113,7 +113,7 @@ public final class OutageMarks {
         List<Future<?>> writes = new ArrayList<>();
         for (LockStores.Member member : stores.members()) {
             Copy copy = status.copies().get(member.name());
-            if (copy != null && needs(copy, marks)) {
+            if (copy != null && needs(copy, marks) && !member.store().isConfirmedDown()) {
                 writes.add(LockOperations.mergeInto(member.store(), status.name(), copy, marks));
             }
         }

@@ -200,6 +200,17 @@ public record RunInfo(
                 new Failures(counted.times, counted.sinceMillis, error, node, runId));
     }
 
+    /** Undoes {@link #abandoned}. An earlier failure stays counted, but its details are lost. */
+    RunInfo withoutFailureOf(String runId) {
+        if (failures.times == 0 || !failures.runId.equals(runId)) {
+            return this;
+        }
+        Failures earlier = failures.times == 1
+                ? Failures.NONE
+                : new Failures(failures.times - 1, failures.sinceMillis, RunError.NONE, failures.node, "");
+        return with(startedAtMillis, outcome, detail, endedAtMillis, earlier);
+    }
+
     RunInfo withAttempt(int number) {
         return new RunInfo(
                 node,

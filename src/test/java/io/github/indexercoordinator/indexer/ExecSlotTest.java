@@ -87,11 +87,13 @@ final class ExecSlotTest {
         assertThat(shop.problems()).isEmpty();
     }
 
-    @Test
-    void callThatWasPassedOnFailsAtItsOwnGrantAndTheRunIsMissed() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void callThatWasPassedOnFailsAtItsOwnGrantAndTheRunIsMissed(int secondsUntilJvm) throws Exception {
         ObservedFleet shop = new ObservedFleet(fleet, JOBS);
         SlotCall call = shop.slotCall();
         shop.attempt("a", tryOf(call, 0)).kill();
+        fleet.advanceSeconds(secondsUntilJvm);
 
         SlotCall passedOn = call.withTry(new SlotTry("call", 1, /* mayReplaceGrant= */ false));
         assertThat(verdict(shop, passedOn)).isEqualTo(Kind.GIVEN_UP);

@@ -20,7 +20,6 @@ import java.util.stream.Collectors;
  * sent yet, and is stored like any other. Not thread-safe.
  */
 final class Grouping {
-
     private final Map<Group, Instant> sentAt = new HashMap<>();
 
     private record Group(Status status, String kind, Problem.Severity severity) {

@@ -22,7 +22,6 @@ import java.util.stream.Stream;
  * it returns soon after it was reported as resolved. Not thread-safe.
  */
 final class Incident {
-
     enum Phase {
         /** The target has not received "opened" yet. */
         NEW,

@@ -21,7 +21,6 @@ import java.util.function.Predicate;
  * incidents include it. Not thread-safe.
  */
 final class LocalOutages {
-
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(4);
 
     private final Incidents incidents = new Incidents();

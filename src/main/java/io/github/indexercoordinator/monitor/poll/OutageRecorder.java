@@ -142,7 +142,9 @@ final class OutageRecorder {
         return fleet.canLock() ? Optional.of(fleet.at().plus(restartWait(job))) : Optional.empty();
     }
 
-    /** The first outage that ended after the job's run became due, or a later one that was long enough to be notified. */
+    /**
+     * The first outage that ended after the job's run became due, or a later one that was long enough to be notified.
+     */
     private Optional<Excuse> excuse(JobStatus job, FleetSnapshot fleet) {
         if (job.due().isEmpty()) {
             return Optional.empty();
@@ -180,7 +182,7 @@ final class OutageRecorder {
     private Future<?> store(Unstored unstored) {
         LockStatus job = unstored.job();
         return OutageMarks.store(sources.locks().stores(), job, unstored.marks())
-                .onSuccess(stored -> sources.ledgers().invalidate(job.name()))
+                .onComplete(tried -> sources.ledgers().invalidate(job.name()))
                 .onFailure(cause -> LOG.debug("could not record an outage in the ledger of {}", job.name(), cause));
     }
 }

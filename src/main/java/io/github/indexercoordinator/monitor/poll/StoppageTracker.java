@@ -53,7 +53,7 @@ final class StoppageTracker {
     /** Takes the result of a probe into account. */
     void update(List<LockStore> up, Configuration configuration) {
         Duration ttl = longest(configuration, IndexerSettings::ttl);
-        if (!lastUp.containsAll(up)) {
+        if (!blocking.isEmpty() && !lastUp.containsAll(up)) {
             reconnectedAt = clock.now();
         }
         if (isOver(ttl, configuration)) {
@@ -68,8 +68,8 @@ final class StoppageTracker {
     }
 
     /**
-     * Whether jobs could start before this probe, which includes a wait that has ended since the last one. A waiting slot
-     * needs a connection that has lasted for a heartbeat.
+     * Whether jobs could start before this probe, which includes a wait that has ended since the last one. A waiting
+     * slot needs a connection that has lasted for a heartbeat.
      */
     private boolean isOver(Duration ttl, Configuration configuration) {
         Duration steady = longest(configuration, IndexerSettings::heartbeat).plus(AlertDelays.STOPPAGE_GAP);

@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reports a lock store that is unreachable, refuses writes, or fails so often that jobs cannot start. The problem is critical if triggers are refused, if
- * Magento's jobs wait, or if other jobs have waited for an hour. The <em>reader</em> is the node or CLI command that evaluates the rule.
+ * Reports a lock store that is unreachable, refuses writes, or fails so often that jobs cannot start. The problem is
+ * critical if triggers are refused, if Magento's jobs wait, or if other jobs have waited for an hour. The
+ * <em>reader</em> is the node or CLI command that evaluates the rule.
  */
 public final class StoreDownRule implements HealthRule {
 

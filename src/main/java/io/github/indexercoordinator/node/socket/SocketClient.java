@@ -274,7 +274,8 @@ final class SocketClient {
                     switch (refused.kind()) {
                         case WAITS -> "wait";
                         case COVERED, PAUSED -> "skipped";
-                        case SETTLED, GRANTED, GIVEN_UP -> "cancelled";
+                        case SETTLED, GRANTED -> "cancelled";
+                        case GIVEN_UP -> "unstarted";
                     };
             return verdict + " " + messages.slotRefused(refused);
         }

@@ -49,6 +49,19 @@ final class CrashLoopTest extends OutageFixture {
     }
 
     @Test
+    void flappingMinorityDoesNotProlongTheStoppageOfAnotherServer() throws Exception {
+        start(Setup.REDLOCK);
+        restart("redis-2", 5);
+        for (int i = 0; i < 20; i++) {
+            restart("redis-1", 5);
+            pass(10);
+        }
+
+        assertThat(nodes.get(0).report().problems())
+                .noneMatch(problem -> problem.subject().equals("redis-2"));
+    }
+
+    @Test
     void redlockServersThatRestartInTurnStayOpen() throws Exception {
         start(Setup.REDLOCK);
         restart("redis-3", 5);

@@ -149,7 +149,9 @@ final class SlowNodeIT {
         site.node("web1").signal("STOP");
         Process exec = site.command("exec -q --slot=1s line0 -- echo ran");
         Process trigger = site.command("trigger -q --slot=1s line1");
+        Process plain = site.command("exec -q line2 -- echo ran");
         assertThat(Exit.of(exec)).isEqualTo(RAN);
+        assertThat(Exit.of(plain)).isEqualTo(RAN);
         assertThat(Exit.of(trigger)).isEqualTo(Exit.SILENT);
         eventually("web2 has run the job", () -> site.log("web2").matches("(?s).*released.* indexer=line1 .*"));
 
@@ -158,6 +160,9 @@ final class SlowNodeIT {
         eventually("web1 has skipped the trigger", () -> site.log("web1").matches("(?s).*skipped.* indexer=line1 .*"));
         assertThat(Exit.of(site.exec("web1", "-q --slot=1s line0", "echo ran"))).isEqualTo(RAN);
         assertThat(grantsOf("line1")).isZero();
+        assertThat(Exit.of(site.exec("web1", "-q --wait=10s line2", "echo ran")))
+                .as("the abandoned request has left no lock")
+                .isEqualTo(RAN);
     }
 
     @Test

@@ -40,6 +40,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class SocketClientIT {
     private static final Path LAUNCHER = Path.of("scripts", "indexer-coordinator");
+    /** Marks a reply that arrives as late as that of an overloaded node. */
+    private static final String SLOW = "(slow) ";
+
     private static final String NO_STORE = "silent no lock store responds";
 
     @TempDir
@@ -126,6 +129,7 @@ final class SocketClientIT {
             exec -q --wait a --slot -- x    | silent the login is refused     | 69  | login is refused
             exec -q --wait a --slot -- x    | denied wrong password           | 69  | wrong password
             exec -q --slot a -- x           | cancelled a: cancelled          | 76  | a: cancelled
+            exec -q --slot a -- x           | unstarted a: not started        | 69  | a: not started
             exec -q --wait=0s --slot a -- x | wait a: blocked                 | 75  | was not started
             exec --slot a -- x              | skipped a: paused               | 0   | a: paused
             """)
@@ -297,6 +301,24 @@ final class SocketClientIT {
     }
 
     @Test
+    @Tag("gate")
+    void outageThatASlowNodeReportsMakesTheCallLate() throws Exception {
+        Call call = converse("exec -q --slot a -- x", SLOW + NO_STORE, "ok 2", "skipped a: covered");
+
+        assertThat(call.request()).contains("\ngrace ").endsWith(" a late=0");
+        assertThat(call.exitCode()).as("the stall uses up no grace").isZero();
+    }
+
+    @Test
+    @Tag("gate")
+    void triggerThatIsRepeatedForASlowNodeKeepsItsTime() throws Exception {
+        Call call = converse(
+                "trigger -q --slot a", SLOW + "wait [" + waiting("a", 60_000) + "]", "ok [{\"event\":\"queued\"}]");
+
+        assertThat(call.request()).matches("(?s).*\ntrigger-slot [1-9][\\d.]+ id=.*");
+    }
+
+    @Test
     void callDuringTheRedisRestartWaitIsLateButNeedsNoFurtherWait() throws Exception {
         Call call = converse("exec -q --slot a -- x", "wait a: Redis has restarted", "ok 60", "skipped a: paused");
 
@@ -375,7 +397,10 @@ final class SocketClientIT {
                     SocketChannel connection = node.accept();
                     connections.add(connection);
                     requests.add(new BufferedReader(Channels.newReader(connection, UTF_8)).readLine());
-                    connection.write(UTF_8.encode(reply + "\n"));
+                    if (reply.startsWith(SLOW)) {
+                        Thread.sleep(4_000); // The delay is the fault under test.
+                    }
+                    connection.write(UTF_8.encode(reply.replace(SLOW, "") + "\n"));
                 }
                 String output = new String(client.getInputStream().readAllBytes(), UTF_8);
                 return new Call(String.join("\n", requests), client.waitFor(), output);
