@@ -44,9 +44,13 @@ export class Actions {
     else if (lock?.held) text = `The job is locked, so the trigger may be ${whenBusy === "queue" ? "queued" : "skipped"}.`;
     // Every attempt from this form has the same id, so that all of them cause at most one run.
     const triggerId = `dashboard-${crypto.getRandomValues(new BigUint64Array(1))[0].toString(36)}`;
+    let attempts = 0;
     this.#confirm({ title: `Run ${id} now?`, text, verb: "Trigger" }, {
       name: `trigger ${id}`,
-      send: async () => triggered(id, (await ask.trigger(id, triggerId)).decision),
+      send: async () => {
+        attempts++;
+        return triggered(id, (await ask.trigger(id, triggerId)).decision, attempts);
+      },
       unconfirmed: `The trigger of ${id} is not confirmed, and the job may still run.`,
     });
   }
@@ -184,7 +188,10 @@ function report(action, { status, reason, message }, form) {
   if (status === 409) form.withdraw();
 }
 
-function triggered(id, decision) {
+function triggered(id, decision, attempts) {
+  if (attempts > 1 && decision?.event === "skipped" && ["held", "duplicate"].includes(decision.reason)) {
+    return `No further run of ${id} was started. Your earlier attempt may have started one, so check the job's runs.`;
+  }
   if (decision?.event === "lock-won") return `${id} has started on ${decision.node}.`;
   if (decision?.event === "queued") return `${id} is queued: ${whyQueued(decision)}.`;
   if (decision?.event === "skipped") return `${id} was not started: ${whySkipped(decision)}.`;

@@ -3,8 +3,9 @@ import { token } from "./token.js";
 
 /** What the node answered that was no success; `status` 0: no answer. */
 export class ApiError extends Error {
-  constructor(status, detail, reason = "") {
+  constructor(status, detail, reason = "", permanent = false) {
     super(detail);
+    this.permanent = permanent;
     this.reason = reason;
     this.status = status;
   }
@@ -24,7 +25,7 @@ export async function api(path, options) {
 
 async function errorOf(answer) {
   const problem = await answer.json().catch(() => ({}));
-  return new ApiError(answer.status, problem.detail ?? `${answer.status} ${answer.statusText}`, problem.reason);
+  return new ApiError(answer.status, problem.detail ?? `${answer.status} ${answer.statusText}`, problem.reason, problem.permanent);
 }
 
 const query = (parameters) => new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== null && value !== undefined && value !== "")).toString();

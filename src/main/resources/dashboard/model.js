@@ -66,7 +66,7 @@ export class Model {
     if (stores.some((store) => store.answers && at(store.since) > since)) return true;
     // The node's connection for the history can return later than the one for locks.
     const redis = stores.filter(({ store }) => store.startsWith("redis"));
-    return redis.every((store) => store.answers) && partial.some((why) => why.startsWith("Redis is unavailable"));
+    return redis.every((store) => store.answers) && redis.some((store) => this.now() - at(store.since) < 60000) && partial.some((why) => why.startsWith("Redis is unavailable"));
   }
 
   /** Whether a status shows that the node has reloaded its jobs. */

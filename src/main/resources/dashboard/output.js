@@ -74,13 +74,14 @@ export class Output {
     this.#unlock.hidden = true;
     const running = this.isRunning();
     if (this.#part.hidden && this.#tail.hidden && !this.#note.textContent) say(this.#note, LOADING);
-    // Output can be missing or partial only because a node or a store is down.
+    // Output may be missing or partial only for as long as a node or a store is down.
     let complete = false;
     try {
       if (running && (await this.#follow())) this.#retry.reset();
       else complete = await this.#showStored();
     } catch (failure) {
       if (this.#report(failure, tried)) return;
+      complete = /** @type {ask.ApiError} */ (failure).permanent;
     }
     if (complete) this.#retry.reset();
     if (running || !complete) this.#retry.later(() => this.reload());

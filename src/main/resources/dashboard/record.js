@@ -6,7 +6,7 @@ import { toRun } from "./links.js";
 import { drawTable } from "./runstable.js";
 import { runName } from "./scope.js";
 import { at, dateAndTime, length, local, moment } from "./times.js";
-import { counts, kind, mysqlOnly, outcome, sender } from "./words.js";
+import { counts, isUnknown, kind, mysqlOnly, outcome, sender } from "./words.js";
 
 const FIRST_ROWS = 10;
 const RETRY_AFTER_MS = 3000;
@@ -17,9 +17,9 @@ const HEADS = ["Started", "Result", "Duration", "Node", "Trigger"];
 const BADGES = { succeeded: "ok", failed: "failed", running: "running", cut: "unknown" };
 
 /**
- * @typedef {import("./runpage.js").Run & {cancelledBy?: string, unreported?: boolean, takenOver?: boolean, stores?: string[]}} Run
+ * @typedef {import("./runpage.js").Run & {cancelledBy?: string | null, unconfirmed?: boolean, unreported?: boolean, takenOver?: boolean, stores?: string[]}} Run
  * @typedef {{at: string, source: string, triggerId: string | null, pausedBy: string | null, pauseReason: string | null}} Dropped
- * @typedef {Run & {startedAt: string, endedAt?: string, state: string, kind: string, repeatedBy: string | null, cancellation: string | null}} Listed
+ * @typedef {Run & {startedAt: string, endedAt?: string, state: string, repeatedBy: string | null, cancelled: boolean}} Listed
  */
 
 export class JobRecord {
@@ -104,7 +104,8 @@ export class JobRecord {
     for (const run of this.#live) {
       // The events have more details than the record, but the page may have missed a run's end.
       const listed = this.#runs.get(run.runId);
-      if (!listed?.outcome || (listed.outcome === run.outcome && !run.stored)) this.#runs.set(run.runId, run);
+      const isNews = !listed?.outcome || (listed.outcome === "abandoned" && run.outcome);
+      if (isNews || (listed.outcome === run.outcome && !run.stored)) this.#runs.set(run.runId, run);
     }
     const runs = [...this.#runs.values()].sort((a, b) => b.start - a.start);
     if (this.#nextLoadAt > 0) say(this.#summary, summary(runs, this.#dropped));
@@ -131,8 +132,11 @@ export class JobRecord {
   }
 }
 
-/** @param {Run & {kind?: string}} run */
-const isJobResult = (run) => !run.scope && run.kind !== "hold";
+/**
+ * The source of a socket lock is "exec PROGRAM".
+ * @param {Run} run
+ */
+const isJobResult = (run) => !run.scope && !(run.source?.startsWith("exec ") && !run.triggerId);
 
 /**
  * Gives a run of the list the shape of the model's runs, so that both are described in the same words.
@@ -141,9 +145,9 @@ const isJobResult = (run) => !run.scope && run.kind !== "hold";
  */
 function fromList(listed) {
   const run = { ...listed, start: at(listed.startedAt), end: listed.endedAt ? at(listed.endedAt) : null, outcome: listed.outcome ?? null, stores: [] };
-  if (listed.cancellation) return { ...run, outcome: "lock-lost", detail: "revoked", cancelledBy: /^cancelled by (.*)/s.exec(listed.cancellation)?.[1] };
-  if (listed.state === "ended" || listed.state === "running") return run;
-  return { ...run, outcome: "abandoned", takenOver: Boolean(listed.repeatedBy), unreported: true };
+  if (listed.cancelled) return { ...run, outcome: "lock-lost", detail: "revoked" };
+  if (listed.state === "lost") return { ...run, outcome: "abandoned", takenOver: Boolean(listed.repeatedBy), unreported: true };
+  return { ...run, unconfirmed: listed.state === "unknown" };
 }
 
 /**
@@ -162,12 +166,12 @@ function summary(runs, dropped) {
  * @param {number} now
  */
 function runRow(run, now) {
-  const elapsed = kind(run) === "running" ? now - run.start : NaN;
+  const elapsed = kind(run) === "running" && !isUnknown(run) ? now - run.start : NaN;
   const took = run.durationMs ?? elapsed;
   const result = isJobResult(run) ? outcome(run) : `${run.scope ? runName(run) : "socket lock"}: ${outcome(run)}`;
   return el("tr", { "data-run": run.runId },
     el("td", {}, el("a", { href: toRun(run), text: moment(run.start) })),
-    el("td", {}, el("span", { "class": "badge", "data-state": BADGES[kind(run)], "text": result })),
+    el("td", {}, el("span", { "class": "badge", "data-state": isUnknown(run) ? "unknown" : BADGES[kind(run)], "text": result })),
     el("td", { text: Number.isFinite(took) ? length(took) : "–" }),
     el("td", { text: mysqlOnly(run) ? `${run.node} (MySQL only)` : run.node }),
     el("td", { text: sender(run), title: run.triggerId ?? run.slot }));

@@ -15,7 +15,7 @@ export class Retry {
   later(load) {
     clearTimeout(this.#timer);
     if (this.#closed) return;
-    this.#timer = setTimeout(load, this.#delayMs);
+    this.#timer = setTimeout(() => (document.hidden ? this.later(load) : load()), this.#delayMs);
     this.#delayMs = Math.min(MAX_DELAY_MS, this.#delayMs * 1.5);
   }
 

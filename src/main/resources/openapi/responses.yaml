@@ -15,6 +15,7 @@ Error:
       description: >-
         Why a trigger was not confirmed (unavailable, undecided, not-eligible or draining), or why a run's output is missing
         (unknown-run or no-output).
+    permanent: { type: boolean, description: "With no-output, whether the output no longer exists, or never did." }
     explanation: { type: string, description: "With no-output, the part of detail that gives the cause." }
     remainingWaitMs:
       type: integer
@@ -153,7 +154,7 @@ RunList:
 ListedRun:
   description: As a line of `runs --json`. The fields of the end are absent until it is recorded.
   type: object
-  required: [runId, indexer, node, startedAt, repeatedBy, state, kind, scope, source, triggerId, slot, by, cancellation]
+  required: [runId, indexer, node, startedAt, repeatedBy, state, kind, scope, source, triggerId, slot, by, cancelled, cancelledBy]
   properties:
     runId: { type: string }
     indexer: { type: string }
@@ -173,7 +174,8 @@ ListedRun:
     triggerId: { type: [string, "null"], description: "The slot, for a scheduled run." }
     slot: { type: [string, "null"], description: The slot of an exec. }
     by: { type: [string, "null"], description: The user who triggered the run. }
-    cancellation: { type: [string, "null"], description: "Such as `cancelled by alice@web1`." }
+    cancelled: { type: boolean }
+    cancelledBy: { type: [string, "null"] }
 
 DroppedRun:
   description: A trigger or an exec --slot that a pause has dropped.

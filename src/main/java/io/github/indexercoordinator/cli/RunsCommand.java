@@ -71,11 +71,16 @@ final class RunsCommand extends Subcommand implements Callable<Integer> {
             List<RunList> lists = loop.await(() -> HistorySession.read(
                     loop.vertx(), configuration, root.host(), target, history -> read(history, configuration)));
             print(json ? jsonLines(lists) : table(lists));
-            lists.stream()
-                    .flatMap(list -> list.warning(TimeText::absolute).stream())
-                    .distinct()
-                    .forEach(this::note);
+            noteOmissions(lists);
             return ExitCode.DONE.value();
+        }
+    }
+
+    private void noteOmissions(List<RunList> lists) {
+        List<String> jobs = named.stream().distinct().toList();
+        for (int i = 0; i < lists.size(); i++) {
+            String subject = jobs.size() > 1 ? jobs.get(i) + ": " : "";
+            lists.get(i).warning(TimeText::absolute).ifPresent(warning -> note(subject + warning));
         }
     }
 

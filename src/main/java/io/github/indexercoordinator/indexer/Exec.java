@@ -276,8 +276,7 @@ public final class Exec {
     private Future<Result> refused() {
         Result refusal = acquisition.refusal();
         if (refusal instanceof Result.SlotRefused refused && refused.kind() == Decision.Kind.PAUSED) {
-            workload.dropped(events.dropped(
-                    order.slotId(), RunKind.EXEC.source(), memory.ledger().pause()));
+            workload.dropped(events.dropped(order.slotId(), RunKind.EXEC.source(), memory.ledger()));
         }
         return Future.succeededFuture(refusal);
     }

@@ -9,7 +9,6 @@ import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.lock.Decision.Answer;
 import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.Holder;
-import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.time.BootClock;
 import io.github.indexercoordinator.trigger.ScheduledSlot;
@@ -259,8 +258,7 @@ final class PendingTriggers {
     }
 
     private void skip(Pending next, Kind decision, Optional<Holder> holder, Answer answer) {
-        Pause pause = answer.ledger().pause();
-        next.reply().accept(replies.skipped(next.trigger(), next.request(), decision, holder, pause));
+        next.reply().accept(replies.skipped(next.trigger(), next.request(), decision, holder, answer.ledger()));
     }
 
     /** Skips the triggers that have waited too long for the lock stores. The others take part in the next race. */

@@ -5,13 +5,14 @@ import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.QueueReason;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.SkipReason;
+import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.LastRun;
 import io.github.indexercoordinator.lock.Lease;
+import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockStore.LockEvent;
 import io.github.indexercoordinator.lock.LockStores;
 import io.github.indexercoordinator.lock.LockTerms;
-import io.github.indexercoordinator.lock.Pause;
 import io.github.indexercoordinator.trigger.Trigger;
 import java.time.Duration;
 import java.time.Instant;
@@ -140,7 +141,7 @@ public final class RunEvents implements LockTerms.EventFactory {
     }
 
     /** Creates the event for a trigger, or a call of {@code exec --slot}, that a pause has dropped. */
-    CoordinatorEvent.Skipped dropped(Optional<String> id, String source, Pause pause) {
+    CoordinatorEvent.Skipped dropped(Optional<String> id, String source, Ledger ledger) {
         return new CoordinatorEvent.Skipped(
                 indexer,
                 now(),
@@ -153,8 +154,7 @@ public final class RunEvents implements LockTerms.EventFactory {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(new CoordinatorEvent.PausedBy(pause.by(), pause.reason()))
-                        .filter(origin -> !origin.operator().isEmpty()));
+                Optional.of(DroppedTrigger.cause(ledger)));
     }
 
     /** @param since the trigger stays pending until a run with at least this fencing token has completed */

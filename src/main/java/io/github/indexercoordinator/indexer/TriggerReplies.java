@@ -5,7 +5,7 @@ import io.github.indexercoordinator.event.QueueReason;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.Holder;
-import io.github.indexercoordinator.lock.Pause;
+import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.TriggerRequest;
 import io.github.indexercoordinator.trigger.Trigger;
 import io.vertx.core.json.JsonObject;
@@ -52,11 +52,12 @@ final class TriggerReplies {
      * Returns the reply for a skipped trigger. A trigger that arrived during a run is reported as {@code held}, not as
      * {@code duplicate}, even if that run ended before the trigger was decided.
      *
-     * @param pause the job's latest pause
+     * @param ledger the ledger after the decision
      */
-    JsonObject skipped(Trigger trigger, TriggerRequest request, Kind decision, Optional<Holder> holder, Pause pause) {
-        if (decision == Kind.PAUSED) {
-            return report(trigger, events.get().dropped(trigger.id(), trigger.source(), pause));
+    JsonObject skipped(Trigger trigger, TriggerRequest request, Kind decision, Optional<Holder> holder, Ledger ledger) {
+        // A pause does not drop a trigger whose id is already running or queued.
+        if (decision == Kind.PAUSED && trigger.id().flatMap(ledger::wantOf).isEmpty()) {
+            return report(trigger, events.get().dropped(trigger.id(), trigger.source(), ledger));
         }
         if (decision == Kind.SETTLED) {
             Optional<Holder> earlier = coveredBy.apply(request);

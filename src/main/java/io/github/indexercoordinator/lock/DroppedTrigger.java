@@ -18,6 +18,8 @@ public final class DroppedTrigger {
                     Instant.ofEpochMilli(json.getLong("at")),
                     new PausedBy(json.getString("by", ""), json.getString("reason", ""))));
 
+    private static final PausedBy UNKNOWN = new PausedBy("an unknown operator", "");
+
     /** @param pause the pause of the newest drop. A resume erases it from the rest of the ledger. */
     private record Drops(Instant first, PausedBy pause) {}
 
@@ -32,11 +34,12 @@ public final class DroppedTrigger {
                 .findFirst();
     }
 
-    /** Who paused the job when it last dropped a trigger. Empty if that is unknown. */
-    public static Optional<PausedBy> cause(Ledger ledger) {
+    /** Who paused the job when it last dropped a trigger. */
+    public static PausedBy cause(Ledger ledger) {
         return ledger.get(FIELD)
                 .map(drops -> drops.value().pause)
-                .filter(pause -> !pause.operator().isEmpty());
+                .filter(pause -> !pause.operator().isEmpty())
+                .orElse(UNKNOWN);
     }
 
     /**
@@ -45,7 +48,10 @@ public final class DroppedTrigger {
      */
     static Ledger record(Ledger ledger, long clock) {
         long at = Math.max(clock / 1000, settledUntil(ledger).toEpochMilli() + 1);
-        PausedBy pause = new PausedBy(ledger.pause().by(), ledger.pause().reason());
+        // A slot that has waited through an outage may have fallen into an earlier pause.
+        Pause latest = ledger.pause();
+        boolean applies = latest.sinceMillis() <= clock / 1000 && clock < latest.untilMicros();
+        PausedBy pause = applies ? new PausedBy(latest.by(), latest.reason()) : new PausedBy("", "");
         return ledger.withNewest(
                 FIELD, at * 1000, new Drops(outstanding(ledger).orElse(Instant.ofEpochMilli(at)), pause));
     }

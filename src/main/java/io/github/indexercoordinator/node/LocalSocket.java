@@ -3,7 +3,6 @@ package io.github.indexercoordinator.node;
 import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Configuration.DoorSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
-import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventPublisher;
 import io.github.indexercoordinator.indexer.RunPings;
 import io.github.indexercoordinator.monitor.status.NodeStatus;
@@ -56,17 +55,11 @@ final class LocalSocket {
         HostResources.StatusPage page = host.statusPage().equals(HostResources.StatusPage.NONE)
                 ? new SocketStatusText(status, live.redactor(), vertx)
                 : host.statusPage();
-        EventPublisher execEvents = (event, publishedByStore) -> {
-            execHistory.publish(event, publishedByStore);
-            if (event instanceof CoordinatorEvent.Skipped) { // The lock stores publish the other events of an exec.
-                var unused = stores().redis().publishOnce(event);
-            }
-        };
         return vertx.deployVerticle(new LocalSocketVerticle(
                 live,
                 settings,
                 new LocalSocketVerticle.Stores(
-                        stores().locks(), stores().health(), stores().sessions(), execEvents, missedSlots),
+                        stores().locks(), stores().health(), stores().sessions(), execHistory, missedSlots),
                 host.launcher(),
                 pings,
                 host.clock(),

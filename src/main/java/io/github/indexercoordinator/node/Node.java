@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.IndexerSettings;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.MaskFile;
 import io.github.indexercoordinator.config.NodeProfile;
+import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreDown;
 import io.github.indexercoordinator.event.CoordinatorEvent.StoreUp;
 import io.github.indexercoordinator.event.EventJson;
@@ -315,6 +316,15 @@ final class Node implements StoreHealth.Listener {
             history.losses().ofStore(store).ifPresent(LossReporter::observeDown);
             events.publish(new StoreDown(host.wallClock().instant(), store, error), false);
         });
+    }
+
+    /** Receives the events of an {@code exec} on the local socket. The lock stores publish its start and its end. */
+    void publishExec(CoordinatorEvent event, boolean publishedByStore) {
+        if (event instanceof CoordinatorEvent.Skipped) {
+            events.publish(event, publishedByStore);
+        } else {
+            history.recordExec(event, publishedByStore);
+        }
     }
 
     private Optional<RedisSubscription> subscription(int server) {

@@ -236,7 +236,7 @@ public final class NodeVerticle extends VerticleBase {
                                 node.triggers,
                                 node.status,
                                 node.pings,
-                                node.history::recordExec,
+                                node::publishExec,
                                 node.fleet.monitor()::slotMissed,
                                 context)))
                 .compose(listening -> node.stores.redis().checkSetup())

@@ -204,11 +204,19 @@ public final class RedisConnections {
                 .orElseGet(Future::succeededFuture);
     }
 
-    /** Publishes an event without retrying, for a caller that has no {@link RedisPublisher}. Never fails. */
-    public Future<?> publishOnce(CoordinatorEvent event) {
+    /**
+     * Publishes an event without retrying, for a command that is about to exit. Never fails.
+     *
+     * @param onLoss called for each server that has not stored the event
+     */
+    public Future<?> publishOnce(CoordinatorEvent event, Runnable onLoss) {
         Configuration.HistorySettings retention = configuration.history();
         List<Future<?>> sent = new ArrayList<>();
-        for (RedisLink link : all().stream().filter(RedisLink::isUp).toList()) {
+        for (RedisLink link : all()) {
+            if (!link.isUp()) {
+                onLoss.run();
+                continue;
+            }
             RedisPublisher publisher = new RedisPublisher(
                     link::run,
                     eventNames(),
@@ -217,7 +225,7 @@ public final class RedisConnections {
                     retention.keep(),
                     keys()::ledger,
                     retry -> {},
-                    () -> {});
+                    onLoss);
             publisher.publish(event, /* publishedByStore= */ false);
             sent.add(publisher.close());
         }

@@ -169,9 +169,9 @@ final class DashboardJobsIT {
         page.size(390, 800);
         try {
             page.click(row("slowed") + " .name");
-            page.awaitText("#details td:nth-child(5)", "succeeded");
+            page.awaitText("#details td:nth-child(2)", "succeeded");
             assertThat(page.value("""
-                    document.querySelector('#details td:nth-child(5)').getBoundingClientRect().right
+                    document.querySelector('#details td:nth-child(2)').getBoundingClientRect().right
                       <= document.querySelector('#details table').parentElement.getBoundingClientRect().right""")).isEqualTo(true);
         } finally {
             page.size(1366, 800);
@@ -193,7 +193,7 @@ final class DashboardJobsIT {
         page.run("loads = 0; null");
         skipReloadInterval();
         run("gaps", 0);
-        page.await("document.querySelectorAll('#details tbody tr').length === 3");
+        page.await("document.querySelectorAll('#details tbody a').length === 3");
         assertThat(page.value("loads")).isEqualTo(0);
     }
 

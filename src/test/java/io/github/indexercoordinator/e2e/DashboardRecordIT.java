@@ -137,7 +137,7 @@ final class DashboardRecordIT {
                     .put("durationMs", millis)
                     .put("heldMs", millis);
             answer(redis.publishOnce(
-                    EventReader.read(end, CoordinatorEvent.Released.class).orElseThrow()));
+                    EventReader.read(end, CoordinatorEvent.Released.class).orElseThrow(), () -> {}));
         }
     }
 }

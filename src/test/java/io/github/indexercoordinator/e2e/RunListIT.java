@@ -21,7 +21,13 @@ final class RunListIT extends InstalledFleetSite {
         fleet.define("dump", "command: []");
         fleet.start(Setup.REDIS, 1);
         fleet.startLongRun("backup", "first");
-        fleet.node(1).http("POST", "/api/triggers/backup?id=queued&by=alice");
+        assertThat(fleet.node(1)
+                        .http("POST", "/api/triggers/backup?id=queued&by=alice")
+                        .statusCode())
+                .isEqualTo(202);
+        fleet.operate("pause", "backup");
+        fleet.trigger("backup", "queued"); // This repeats a queued trigger, so the pause drops nothing.
+        fleet.operate("resume", "backup");
         fleet.finishRun("backup");
         fleet.awaitDone("backup", "queued");
         Files.createFile(fleet.file("backup.hold"));
@@ -99,14 +105,11 @@ final class RunListIT extends InstalledFleetSite {
         }
         lines.process().waitFor();
         lines.awaitExit(0);
-        String other = fleet.stores
-                .redis()
-                .rawCommand("xrevrange", "indexer:history", "+", "-", "count", 1)
-                .get(0)
-                .get(1)
-                .get(1)
-                .toString()
-                .replaceAll("nightly|prefixed", "other");
+        String other = fleet.get("/api/history?limit=1")
+                .getJsonArray("events")
+                .getJsonObject(0)
+                .put("indexer", "other")
+                .encode();
         String fill = "for i = 1, 100500 do redis.call('XADD', KEYS[1], 'MAXLEN', 100000, '*', 'event', ARGV[1]) end";
         fleet.stores.redis().command("eval", fill, 1, "indexer:history", other);
 

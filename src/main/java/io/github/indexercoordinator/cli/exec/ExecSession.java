@@ -181,7 +181,8 @@ public final class ExecSession implements Exec.Workload {
                                 ? storeOutputLate().map(result)
                                 : Future.succeededFuture(result))
                         .recover(cause -> Future.failedFuture(failure(cause)))
-                        .eventually(() -> Future.join(gapReported, dropReported))
+                        .eventually(() -> dropReported)
+                        .eventually(() -> gapReported)
                         .eventually(() -> pings.flush(PING_TIMEOUT))
                         .eventually(() -> loop.vertx().undeploy(deployment)))
                 .andThen(ended -> outageReason = outageReason())
@@ -401,7 +402,7 @@ public final class ExecSession implements Exec.Workload {
 
     @Override
     public void dropped(CoordinatorEvent.Skipped event) {
-        dropReported = servers.stores().redis().publishOnce(event);
+        dropReported = servers.stores().redis().publishOnce(event, this::eventNotPublished);
     }
 
     @Override

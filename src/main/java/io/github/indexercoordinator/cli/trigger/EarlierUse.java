@@ -13,9 +13,11 @@ import java.util.Optional;
  * The use of a trigger's id before this call. A node's answer {@code duplicate} does not prove one, because a call that
  * reaches several nodes, or one node twice, gets that answer too.
  *
- * @param skipped whether that trigger was skipped during another trigger's run
+ * @param fate what became of that trigger, such as {@code already ran}
  */
-record EarlierUse(Instant at, boolean skipped) {
+record EarlierUse(Instant at, String fate) {
+    private static final String RAN = "already ran";
+
     static Optional<EarlierUse> inLedger(LockStatus status, String id, Duration sinceCall) {
         long calledAtMicros = status.clockMicros() - sinceCall.toNanos() / 1000;
         RunInfo last = status.ledger().last().info();
@@ -23,7 +25,14 @@ record EarlierUse(Instant at, boolean skipped) {
                 .wantOf(id)
                 .filter(acceptedAtMicros -> acceptedAtMicros < calledAtMicros)
                 .map(acceptedAtMicros -> last.triggerId().equals(id) ? last.startedAtMillis() : acceptedAtMicros / 1000)
-                .map(millis -> new EarlierUse(Instant.ofEpochMilli(millis), status.wasSkipped(id)));
+                .map(millis -> new EarlierUse(Instant.ofEpochMilli(millis), fate(status, id)));
+    }
+
+    private static String fate(LockStatus status, String id) {
+        if (status.cancelledBy(id).isPresent()) {
+            return "was cancelled after it was sent";
+        }
+        return status.wasSkipped(id) ? "was already skipped" : RAN;
     }
 
     static Optional<EarlierUse> inEvents(List<PublishedEvent> newestFirst, String id, Instant calledAt) {
@@ -32,6 +41,6 @@ record EarlierUse(Instant at, boolean skipped) {
                 .filter(start -> start.run().triggerId().equals(Optional.of(id)))
                 .findFirst()
                 .filter(start -> start.at().isBefore(calledAt))
-                .map(start -> new EarlierUse(start.at(), /* skipped= */ false));
+                .map(start -> new EarlierUse(start.at(), RAN));
     }
 }

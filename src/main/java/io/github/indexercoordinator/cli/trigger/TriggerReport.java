@@ -79,8 +79,8 @@ public record TriggerReport(CommandOutput command, TriggerRequest request, boole
     }
 
     void repeated(String job, EarlierUse use) {
-        print(job + ": this id " + (use.skipped() ? "was already skipped" : "already ran") + " at "
-                + TimeText.absolute(use.at()) + "; nothing was started. For a new run, use a different id");
+        print(job + ": this id " + use.fate() + " at " + TimeText.absolute(use.at())
+                + "; nothing was started. For a new run, use a different id");
     }
 
     /** Whether human-readable text is suppressed on standard output. */

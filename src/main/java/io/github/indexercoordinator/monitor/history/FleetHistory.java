@@ -28,9 +28,9 @@ import java.util.function.Supplier;
 /**
  * Chooses and merges the sources of past events and job output for CLI commands and HTTP routes. Thread-safe.
  *
- * <p>Events come from every Redis server that responds, or else from one node. The jobs' records and the local disk add older runs, and the
- * ledgers add each job's last run. Output comes from the node that ran the job, or else from the last lines that the
- * stores keep of a failed run or an {@code exec --capture}.
+ * <p>Events come from every Redis server that responds, or else from one node. The jobs' records and the local disk add
+ * older runs, and the ledgers add each job's last run. Output comes from the node that ran the job, or else from the
+ * last lines that the stores keep of a failed run or an {@code exec --capture}.
  */
 public final class FleetHistory implements History {
     /** The reason reported when Redis is not configured. */

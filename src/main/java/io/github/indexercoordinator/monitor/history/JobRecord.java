@@ -25,7 +25,8 @@ public record JobRecord(List<PublishedEvent> results, List<Skipped> dropped, Opt
         Map<List<?>, Skipped> dropped = new LinkedHashMap<>();
         records.stream()
                 .flatMap(record -> record.dropped.stream())
-                .forEach(skip -> dropped.putIfAbsent(List.of(skip.triggerId(), skip.source(), skip.pause()), skip));
+                .forEach(skip -> dropped.putIfAbsent(
+                        List.of(skip.triggerId(), skip.source(), skip.pause(), JobRecordEntry.periodOf(skip)), skip));
         return new JobRecord(
                 records.stream().flatMap(record -> record.results.stream()).toList(),
                 List.copyOf(dropped.values()),

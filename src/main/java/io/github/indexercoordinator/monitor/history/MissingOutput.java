@@ -68,7 +68,8 @@ public final class MissingOutput extends Exception {
     public JsonObject errorFields() {
         return kind == Kind.NOT_HERE
                 ? JsonObject.of("reason", UNKNOWN_RUN)
-                : JsonObject.of("reason", "no-output", "explanation", reasonWithAdvice());
+                : JsonObject.of(
+                        "reason", "no-output", "explanation", reasonWithAdvice(), "permanent", kind == Kind.GONE);
     }
 
     /** Reads a node's HTTP error; empty if it lacks the {@link #errorFields}. */

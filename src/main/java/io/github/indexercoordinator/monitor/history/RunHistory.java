@@ -65,6 +65,13 @@ public final class RunHistory {
             return latest.as(Released.class);
         }
 
+        /** The operator of the {@link #cancellation}, if that is known. */
+        public Optional<String> cancelledBy() {
+            return lossCause
+                    .filter(cause -> cancellation().isPresent() && cause.startsWith(Released.REVOKED_BY))
+                    .map(cause -> cause.substring(Released.REVOKED_BY.length()));
+        }
+
         /**
          * A phrase such as {@code cancelled by alice@web1}, if an operator revoked the run's lock before it completed.
          */

@@ -52,7 +52,8 @@ public record RunList(List<Entry> runs, List<Skipped> dropped, Optional<Instant>
                     .put("triggerId", identity.triggerId().orElse(null))
                     .put("slot", identity.slot().or(this::slotOfEnd).orElse(null))
                     .put("by", identity.by().orElse(null))
-                    .put("cancellation", run.cancellation().orElse(null));
+                    .put("cancelled", run.cancellation().isPresent())
+                    .put("cancelledBy", run.cancelledBy().orElse(null));
         }
 
         /** A start that comes from the ledger lacks the slot. */
@@ -65,7 +66,7 @@ public record RunList(List<Entry> runs, List<Skipped> dropped, Optional<Instant>
         History.Page page = records.page();
         // The first event of a run counts, so the sources are ordered by their level of detail.
         List<PublishedEvent> events = new ArrayList<>(page.published());
-        boolean recordApplies = events.stream().allMatch(RunList::isKindInRecord);
+        boolean recordApplies = events.stream().noneMatch(RunList::isFromWatch);
         events.addAll(record.results());
         events.addAll(LedgerHistory.events(records.locks().values()));
         List<Entry> runs = RunHistory.of(events).stream()
@@ -85,11 +86,11 @@ public record RunList(List<Entry> runs, List<Skipped> dropped, Optional<Instant>
         return new RunList(runs, dropped, completeSince, page);
     }
 
-    /** False for the start of a run that the record omits. The record then cannot vouch for older runs. */
-    private static boolean isKindInRecord(PublishedEvent event) {
+    /** The record omits such runs, so it cannot vouch for the older runs of their job. */
+    private static boolean isFromWatch(PublishedEvent event) {
         return event.as(LockWon.class)
-                .map(start -> JobRecordEntry.keeps(start.indexerId(), start.run()))
-                .orElse(true);
+                .filter(start -> JobRecordEntry.isFromWatch(start.run()))
+                .isPresent();
     }
 
     private static Optional<Instant> pageCompleteSince(History.Page page) {
@@ -133,7 +134,7 @@ public record RunList(List<Entry> runs, List<Skipped> dropped, Optional<Instant>
         if (page.next().isPresent()) {
             return Optional.of("The list is incomplete: older runs are omitted before " + start + ".");
         }
-        return Optional.of("Runs before " + start + " may be missing; other nodes' disks may have them.");
+        return Optional.of("Runs before " + start + " may be missing; the nodes' disks may have them.");
     }
 
     /** A dropped run in the HTTP API. */

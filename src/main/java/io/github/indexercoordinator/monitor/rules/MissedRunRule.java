@@ -29,7 +29,6 @@ import java.util.stream.Stream;
  * has followed.
  */
 public final class MissedRunRule extends JobRule {
-
     @Override
     public ProblemKind kind() {
         return ProblemKind.MISSED_RUN;
@@ -81,9 +80,9 @@ public final class MissedRunRule extends JobRule {
         String remedy = job.lock().remainingPause().isEmpty()
                 ? RunAdvice.of(job.settings())
                 : "After the pause: " + RunAdvice.afterPause(job.settings());
-        String cause = DroppedTrigger.cause(job.lock().ledger())
-                .map(pause -> " (paused " + PrintableText.escaped(pause.text()) + ")")
-                .orElse("");
+        String cause = " (paused "
+                + PrintableText.escaped(
+                        DroppedTrigger.cause(job.lock().ledger()).text()) + ")";
         return Problem.warning(
                         kind(),
                         job.name(),

@@ -23,8 +23,8 @@ import picocli.CommandLine.Help.Ansi.Style;
  * than {@link LineWrap#WIDTH}.
  *
  * @param outputs see {@link JobOutputs#of}
- * @param verbose whether leases, descriptions, schedules and differences between the stores are shown even if there are several
- *     jobs
+ * @param verbose whether leases, descriptions, schedules and differences between the stores are shown even if there are
+ *     several jobs
  */
 public record StatusText(StatusReport report, Map<String, OutputPart> outputs, boolean coloured, boolean verbose) {
     public StatusText(StatusReport report, Map<String, OutputPart> outputs, boolean coloured) {

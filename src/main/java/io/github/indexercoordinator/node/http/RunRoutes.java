@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** {@code /api/runs} lists a job's runs. The routes below it return one run's events, the last lines of its output, and its full output. */
+/**
+ * {@code /api/runs} lists a job's runs. The routes below it return one run's events, the last lines of its output, and
+ * its full output.
+ */
 public final class RunRoutes implements HttpRoutes {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 

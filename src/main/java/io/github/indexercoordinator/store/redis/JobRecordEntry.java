@@ -14,6 +14,7 @@ import io.github.indexercoordinator.event.TriggerOrigin;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +24,8 @@ import java.util.Optional;
  * which takes a quarter of the event's memory.
  *
  * <p>A result is a run's {@code lock-won} event until its {@code released} event replaces that. A run whose node died
- * therefore keeps its start. A dropped run is a {@code skipped} event without the node and the time, so that all nodes
- * which drop the same trigger write the same entry.
+ * therefore keeps its start. A dropped run is a {@code skipped} event without the node and the exact time, so that all
+ * nodes which drop the same trigger write the same entry.
  *
  * @param score a result's fencing token, or a dropped run's time in ms since 1970
  */
@@ -49,7 +50,8 @@ public record JobRecordEntry(long score, String text) {
             "slot",
             "by",
             "detail");
-    private static final List<String> DROPPED_FIELDS = List.of("triggerId", "source", "pausedBy", "pauseReason");
+    private static final List<String> DROPPED_FIELDS =
+            List.of("triggerId", "source", "pausedBy", "pauseReason", "period");
 
     private static final int MAX_DETAIL_LENGTH = 100;
 
@@ -57,8 +59,13 @@ public record JobRecordEntry(long score, String text) {
      * Whether the record keeps a run of this job. It omits what is not the job's result, and the runs of {@code
      * magento.watch}, which are frequent enough to displace all others.
      */
-    public static boolean keeps(String job, CoordinatorEvent.Run run) {
-        return !LockKeys.isChosen(job) && run.kind().countsAsResult() && !isFromWatch(run.source());
+    private static boolean keeps(String job, CoordinatorEvent.Run run) {
+        return !LockKeys.isChosen(job) && run.kind().countsAsResult() && !isFromWatch(run);
+    }
+
+    /** Whether this run only updates views or rebuilds invalid indexes, and no user has asked for it. */
+    public static boolean isFromWatch(CoordinatorEvent.Run run) {
+        return run.by().isEmpty() && isFromWatch(run.source());
     }
 
     private static boolean isFromWatch(String source) {
@@ -82,12 +89,21 @@ public record JobRecordEntry(long score, String text) {
         return NONE;
     }
 
-    /** The entry in the job's dropped runs. Empty unless a pause caused the skip. */
+    /** The entry in the job's dropped runs. Empty unless a pause has dropped the trigger. */
     static Optional<JobRecordEntry> ofDropped(Skipped skip, JsonObject json) {
-        if (skip.reason() != SkipReason.PAUSED || isFromWatch(skip.source())) {
+        if (skip.pause().isEmpty() || isFromWatch(skip.source())) {
             return Optional.empty();
         }
-        return Optional.of(of(skip.at().toEpochMilli(), json, DROPPED_FIELDS));
+        return Optional.of(of(skip.at().toEpochMilli(), json.copy().put("period", periodOf(skip)), DROPPED_FIELDS));
+    }
+
+    /**
+     * Numbers the period in which equal drops count as one: a day for a trigger id, which may be reused every night,
+     * and otherwise a minute. It starts shortly before the full minute, because the nodes' clocks differ.
+     */
+    public static long periodOf(Skipped drop) {
+        Duration length = drop.triggerId().isPresent() ? Duration.ofDays(1) : Duration.ofMinutes(1);
+        return drop.at().plusSeconds(10).toEpochMilli() / length.toMillis();
     }
 
     private static JobRecordEntry of(long score, JsonObject event, List<String> fields) {

@@ -42,8 +42,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history on one Redis server: the event streams, the jobs' records, the hourly counts of skips and the last output lines of failed
- * runs. Streams are read in batches, so that the server stays free for heartbeats.
+ * The history on one Redis server: the event streams, the jobs' records, the hourly counts of skips and the last output
+ * lines of failed runs. Streams are read in batches, so that the server stays free for heartbeats.
  *
  * @param redis sends a command; should not use the locks' connection, because the responses are large
  * @param retention how the streams are trimmed

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 @Tag("gate")
 final class JobRecordIT {
     private static final String RESULTS = "indexer:history:results:backup";
-    private static final Instant FIRST_NIGHT =
-            Instant.now().truncatedTo(ChronoUnit.MILLIS).minus(Duration.ofDays(500));
 
+    private final Instant firstNight =
+            Instant.now().truncatedTo(ChronoUnit.MILLIS).minus(Duration.ofDays(500));
     private final TestStores stores = new TestStores();
 
     @SuppressWarnings("NullAway.Init") // set before each test
@@ -157,11 +157,11 @@ final class JobRecordIT {
         assertThat(answer(history.read(query(Instant.EPOCH))).events()).hasSize(1);
     }
 
-    private static Instant night(int number) {
-        return FIRST_NIGHT.plus(Duration.ofDays(number));
+    private Instant night(int number) {
+        return firstNight.plus(Duration.ofDays(number));
     }
 
-    private static SampleRun nightly(int night, String outcome, String source) {
+    private SampleRun nightly(int night, String outcome, String source) {
         return new SampleRun("backup", night, night(night), outcome, source);
     }
 
@@ -171,7 +171,7 @@ final class JobRecordIT {
     }
 
     private void publish(CoordinatorEvent event) {
-        answer(servers.stores().redis().publishOnce(event));
+        answer(servers.stores().redis().publishOnce(event, () -> {}));
     }
 
     /** Leaves only a recent event of another job, as trimming would. */
