@@ -34,6 +34,15 @@ tests:
       - { eval_time: 9m, alertname: IndexerFailing, exp_alerts: [] }
       - { eval_time: 15m, alertname: IndexerFailing, exp_alerts: [{ exp_labels: { severity: warning, indexer: stock }, exp_annotations: { summary: "stock is failing", description: "Read its output: indexer-coordinator logs stock" } }] }
       - { eval_time: 25m, alertname: IndexerGivenUp, exp_alerts: [{ exp_labels: { severity: critical, indexer: price }, exp_annotations: { summary: "price was abandoned after its node died", description: "Check whether the job exhausts the server's memory, then trigger it again." } }] }
+  - interval: 30s
+    name: a store that keeps restarting, and then stays down
+    input_series:
+      - { series: 'indexer_store_up{store="redis",instance="web1"}', values: '1 1 0 1 1 1 0 1 1 0 1 1 1 0 1 1 0x20' }
+      - { series: 'indexer_problems{kind="store-down",instance="web1"}', values: '0 0 1 0 0 0 1x30' }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: IndexerStoreUnstable, exp_alerts: [] }
+      - { eval_time: 6m, alertname: IndexerStoreUnstable, exp_alerts: [{ exp_labels: { severity: critical }, exp_annotations: { summary: "A lock store keeps restarting or disconnecting", description: "For the store and its effect: indexer-coordinator status" } }] }
+      - { eval_time: 15m, alertname: IndexerStoreUnstable, exp_alerts: [] }
   - interval: 5m
     name: contention that rises, beside some that stays
     input_series:

@@ -20,7 +20,14 @@ final class HostProcesses {
     /** Returns the process id of the run's guard, or 0 if there is none. */
     static long guardOf(String runId) {
         List<Long> guards = having("cmdline", "\0indexer-guard\0" + runId + "\0");
-        return guards.isEmpty() ? 0 : guards.get(0);
+        // The guard's subshells have the same command line.
+        return guards.stream()
+                .filter(pid -> ProcessHandle.of(pid)
+                        .flatMap(ProcessHandle::parent)
+                        .filter(parent -> !guards.contains(parent.pid()))
+                        .isPresent())
+                .findFirst()
+                .orElse(0L);
     }
 
     static boolean isSuspended(long process) {
