@@ -4,6 +4,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.QueueReason;
 import io.github.indexercoordinator.event.SkipReason;
 import io.github.indexercoordinator.lock.Decision.Kind;
+import io.github.indexercoordinator.lock.DroppedTrigger;
 import io.github.indexercoordinator.lock.Holder;
 import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.TriggerRequest;
@@ -55,8 +56,7 @@ final class TriggerReplies {
      * @param ledger the ledger after the decision
      */
     JsonObject skipped(Trigger trigger, TriggerRequest request, Kind decision, Optional<Holder> holder, Ledger ledger) {
-        // A pause does not drop a trigger whose id is already running or queued.
-        if (decision == Kind.PAUSED && trigger.id().flatMap(ledger::wantOf).isEmpty()) {
+        if (decision == Kind.PAUSED && DroppedTrigger.includes(ledger, trigger.id())) {
             return report(trigger, events.get().dropped(trigger.id(), trigger.source(), ledger));
         }
         if (decision == Kind.SETTLED) {

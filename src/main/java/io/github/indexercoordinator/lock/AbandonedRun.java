@@ -151,6 +151,11 @@ public record AbandonedRun(
         return ledger.get(FIELD, fence).isPresent() ? ledger.with(FIELD, fence, Optional.empty()) : ledger;
     }
 
+    /** Whether the run with this fencing token was recorded, and then {@linkplain #withdraw withdrawn}. */
+    static boolean isWithdrawn(Ledger ledger, long fence) {
+        return ledger.get(FIELD, fence).filter(Optional::isEmpty).isPresent();
+    }
+
     private JsonObject toJson() {
         return JsonObject.of(
                         "node",

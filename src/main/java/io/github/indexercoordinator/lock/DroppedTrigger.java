@@ -34,6 +34,17 @@ public final class DroppedTrigger {
                 .findFirst();
     }
 
+    /**
+     * Whether a trigger that has just met a pause was dropped. It was not if a run in progress covers it, or if its id
+     * is already queued.
+     */
+    public static boolean includes(Ledger ledger, Optional<String> id) {
+        return outstanding(ledger).isPresent()
+                && id.flatMap(ledger::wantOf)
+                        .filter(want -> want > ledger.settledFence())
+                        .isEmpty();
+    }
+
     /** Who paused the job when it last dropped a trigger. */
     public static PausedBy cause(Ledger ledger) {
         return ledger.get(FIELD)

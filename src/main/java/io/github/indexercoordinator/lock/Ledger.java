@@ -207,8 +207,7 @@ public record Ledger(
         RunInfo run = last.info();
         boolean failedItself =
                 run.failures().times() > 0 && run.failures().runId().equals(last.id());
-        boolean withdrawn =
-                run.neverStarted() && known.last.info().failures().runId().equals(last.id());
+        boolean withdrawn = AbandonedRun.isWithdrawn(this, known.fence());
         if (failedItself
                 || withdrawn
                 || !run.failures().precede(known.last.info().failures())) {

@@ -80,7 +80,10 @@ final class ExecSlotTest {
             fleet.advanceSeconds(61);
         }
 
-        shop.attempt("a", tryOf(call, 2)).exit(0);
+        ExecProcess run = shop.attempt("a", tryOf(call, 2));
+        fleet.advanceSeconds(20);
+        assertThat(shop.problems()).isEmpty();
+        run.exit(0);
         fleet.advanceSeconds(60);
 
         assertThat(verdict(shop, call)).isEqualTo(Kind.COVERED);
