@@ -111,7 +111,7 @@ final class DashboardAccuracyIT {
         page.awaitText(PRICE + " .badge[data-state=ok]", "idle");
 
         submit();
-        page.awaitText("#toasts", "price was not started: a trigger with this id had already run.");
+        page.awaitText("#toasts", "No further run of price was started. Your earlier attempt may have");
         assertThat(fleet.count("lock-won", "price")).isEqualTo(1);
         page.click(PRICE + " .name");
         page.click("#details h3 a");

@@ -160,7 +160,7 @@ final class SlowNodeIT {
         eventually("web1 has skipped the trigger", () -> site.log("web1").matches("(?s).*skipped.* indexer=line1 .*"));
         assertThat(Exit.of(site.exec("web1", "-q --slot=1s line0", "echo ran"))).isEqualTo(RAN);
         assertThat(grantsOf("line1")).isZero();
-        assertThat(Exit.of(site.exec("web1", "-q --wait=10s line2", "echo ran")))
+        assertThat(Exit.of(site.command("exec -q --wait=10s line2 -- echo ran")))
                 .as("the abandoned request has left no lock")
                 .isEqualTo(RAN);
     }
