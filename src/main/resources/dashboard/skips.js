@@ -150,7 +150,7 @@ function noteText({ since, until, partial, indexers }, job) {
     if (skipPeriodsCompleteSince) sentences.push(`Covers the 24 hours until ${moment(at(until))}.`);
   }
   if (skipPeriodsOmitted) sentences.push(`Older periods not listed: ${skipPeriodsOmitted.toLocaleString("en")}.`);
-  if (mayUseExec(job)) sentences.push("Skipped and delayed calls of exec are not recorded, even during a pause.");
+  if (mayUseExec(job)) sentences.push("Skipped and delayed calls of exec are recorded only during a pause.");
   if (job.enabled === false) sentences.push("The schedule slots of a disabled job are not recorded.");
   if (!skipPeriodsCompleteSince) {
     sentences.push(`The history is partial. ${local(partial.join("; ")).replace(/^./, (first) => first.toUpperCase())}.`);

@@ -89,6 +89,11 @@ final class EventRouter implements EventPublisher {
         var unused = history.recent().subscribe(this::forwardToEmbedder);
     }
 
+    /** Sends an event only to Redis, and buffers it while Redis is down. */
+    void publishInRedis(CoordinatorEvent event) {
+        redisPublishers.forEach(publisher -> publisher.publish(event, /* publishedByStore= */ false));
+    }
+
     private Duration effectiveMinInterval(String job) {
         return Optional.ofNullable(live.current().indexers().get(job))
                 .filter(settings -> settings.whenBusy() != WhenBusy.QUEUE)

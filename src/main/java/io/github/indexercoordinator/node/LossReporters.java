@@ -58,16 +58,19 @@ final class LossReporters {
     /**
      * Receives the events of an {@code exec} on the local socket. If Redis missed the start event, the end event also
      * counts as lost.
+     *
+     * @return whether Redis lacks the event
      */
-    void observeExec(CoordinatorEvent event) {
+    boolean observeExec(CoordinatorEvent event) {
         if (event instanceof CoordinatorEvent.LockWon start
                 && !start.run().stores().containsAll(links.keySet())) {
             unpublishedExecs.add(start.run().runId());
-            observeLoss();
-        } else if (event instanceof CoordinatorEvent.Released end
-                && unpublishedExecs.remove(end.run().runId())) {
-            observeLoss();
+        } else if (!(event instanceof CoordinatorEvent.Released end
+                && unpublishedExecs.remove(end.run().runId()))) {
+            return false;
         }
+        observeLoss();
+        return true;
     }
 
     private void observeLoss() {

@@ -322,8 +322,11 @@ final class Node implements StoreHealth.Listener {
     void publishExec(CoordinatorEvent event, boolean publishedByStore) {
         if (event instanceof CoordinatorEvent.Skipped) {
             events.publish(event, publishedByStore);
-        } else {
-            history.recordExec(event, publishedByStore);
+            return;
+        }
+        history.recordExec(event, publishedByStore);
+        if (history.losses().observeExec(event)) {
+            events.publishInRedis(event);
         }
     }
 

@@ -145,7 +145,6 @@ final class NodeHistory {
      * there is no other history.
      */
     void recordExec(CoordinatorEvent event, boolean publishedByStore) {
-        losses.observeExec(event);
         if (!StoreConnections.hasSharedStore(live.current())) {
             recent.publish(event, publishedByStore);
             recorder.ifPresent(runs -> runs.publish(event, publishedByStore));

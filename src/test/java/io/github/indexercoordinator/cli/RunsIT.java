@@ -94,7 +94,9 @@ final class RunsIT extends OneRedis {
         for (String command : List.of("runs", "runs --failed", "logs price", "logs price --full")) {
             assertThat(site.run(command).err())
                     .as(command)
-                    .contains("Events before 20", "may be missing; other nodes' disks");
+                    .contains(
+                            command.startsWith("runs") ? "Runs before 20" : "Events before 20",
+                            "may be missing; other nodes' disks");
         }
     }
 

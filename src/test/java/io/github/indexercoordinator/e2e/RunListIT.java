@@ -71,6 +71,37 @@ final class RunListIT extends InstalledFleetSite {
                 .hasEntrySatisfying("slot", slot -> assertThat(slot).isNotNull());
     }
 
+    @Test
+    @Tag("slow")
+    void execsOfARedisOutageAreAddedAndAKilledRunIsLost() throws Exception {
+        fleet.define("dump", "command: []");
+        fleet.define("backup", "");
+        fleet.start(Setup.BOTH, 1);
+        fleet.stores.redisServer().saveAndStop();
+        pollSlowly("the node reports the outage", () -> fleet.problems().contains("store-down redis"));
+        fleet.socketCommand("exec dump -- true").awaitExit(0);
+        fleet.socketCommand("exec dump -- false").awaitExit(1);
+
+        fleet.stores.redisServer().start();
+
+        pollSlowly(
+                "both results are in the record",
+                () -> runs("dump").stream()
+                        .map(run -> String.valueOf(run.getValue("exitCode")))
+                        .toList()
+                        .equals(List.of("1", "0")));
+
+        fleet.startLongRun("backup", "killed");
+        fleet.node(1).process().signal("KILL");
+        fleet.node(1).process().close();
+        fleet.restart(1);
+        pollSlowly("the run is abandoned", () -> fleet.problems().contains("interrupted backup"));
+
+        assertThat(runs("backup").get(0).getMap())
+                .containsEntry("state", "lost")
+                .doesNotContainKey("durationMs");
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"MEMORY", "MYSQL"})
     void usedIdSaysWhenItRan(Setup setup) throws Exception {

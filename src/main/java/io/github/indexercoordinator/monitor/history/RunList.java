@@ -8,6 +8,7 @@ import io.github.indexercoordinator.event.CoordinatorEvent.Skipped;
 import io.github.indexercoordinator.event.EventJson;
 import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.RunKind;
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.monitor.history.RunHistory.RecordedRun;
 import io.github.indexercoordinator.monitor.history.RunRecords.State;
 import io.github.indexercoordinator.store.redis.JobRecordEntry;
@@ -68,7 +69,9 @@ public record RunList(List<Entry> runs, List<Skipped> dropped, Optional<Instant>
         List<PublishedEvent> events = new ArrayList<>(page.published());
         boolean recordApplies = events.stream().noneMatch(RunList::isFromWatch);
         events.addAll(record.results());
-        events.addAll(LedgerHistory.events(records.locks().values()));
+        LedgerHistory.events(records.locks().values()).stream()
+                .filter(event -> !isAbandonment(event))
+                .forEach(events::add);
         List<Entry> runs = RunHistory.of(events).stream()
                 .map(run -> new Entry(run, records.state(run), records.unsuccessful(run)))
                 .filter(entry -> entry.state == State.RUNNING
@@ -84,6 +87,16 @@ public record RunList(List<Entry> runs, List<Skipped> dropped, Optional<Instant>
                 .min(Comparator.naturalOrder())
                 .or(() -> newestStartInLedgers(records));
         return new RunList(runs, dropped, completeSince, page);
+    }
+
+    /**
+     * A ledger ends a dead node's run at its start, because nobody knows the real end. Such a run is listed as lost.
+     */
+    private static boolean isAbandonment(PublishedEvent event) {
+        return event.as(Released.class)
+                .filter(end -> end.outcome().equals(RunOutcome.INTERRUPTED)
+                        && end.held().isZero())
+                .isPresent();
     }
 
     /** The record omits such runs, so it cannot vouch for the older runs of their job. */
@@ -134,7 +147,7 @@ public record RunList(List<Entry> runs, List<Skipped> dropped, Optional<Instant>
         if (page.next().isPresent()) {
             return Optional.of("The list is incomplete: older runs are omitted before " + start + ".");
         }
-        return Optional.of("Runs before " + start + " may be missing; the nodes' disks may have them.");
+        return Optional.of("Runs before " + start + " may be missing; other nodes' disks may have them.");
     }
 
     /** A dropped run in the HTTP API. */
