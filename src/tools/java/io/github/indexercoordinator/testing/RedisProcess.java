@@ -65,7 +65,7 @@ public final class RedisProcess extends ServerProcess {
         return this;
     }
 
-    /** Stops the server after it has written a snapshot, which the next start loads. Needs the option {@code --dir}. */
+    /** Stops the server after it has written a snapshot, which a start before {@link #close} loads. */
     public void saveAndStop() throws Exception {
         command("CONFIG", "SET", "save", "3600 1");
         Signal.send("TERM", pid());
@@ -109,6 +109,8 @@ public final class RedisProcess extends ServerProcess {
     @Override
     public void close() {
         kill();
+        // A later server on this port would load the snapshot.
+        var unused = new File(System.getProperty("java.io.tmpdir"), port + ".rdb").delete();
     }
 
     private boolean listens() {
