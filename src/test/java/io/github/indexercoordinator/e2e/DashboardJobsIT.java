@@ -238,7 +238,7 @@ final class DashboardJobsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"upload, calls of exec are not recorded", "archive, slots of a disabled job are not recorded"})
+    @CsvSource({"upload, exec are recorded only during a pause", "archive, slots of a disabled job are not recorded"})
     void jobDialogNamesTheKindsOfSkipsThatAreNotRecorded(String job, String caveat) throws Exception {
         open(node);
         countAndBypassCachedReports();
