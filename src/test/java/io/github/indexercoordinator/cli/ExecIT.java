@@ -81,10 +81,14 @@ final class ExecIT {
     }
 
     @Test
-    void execLeavesOnlyTheLedgerAndHistoryInRedis() throws Exception {
+    void execLeavesOnlyTheLedgerHistoryAndRecordInRedis() throws Exception {
         assertEquals(0, exec("price", "--", "true").exitCode());
         assertEquals(
-                Set.of("{" + KEY + "}:ledger", "indexer:history", "indexer:history:data-since"),
+                Set.of(
+                        "{" + KEY + "}:ledger",
+                        "indexer:history",
+                        "indexer:history:data-since",
+                        "indexer:history:results:price"),
                 Set.copyOf(probe.list("keys", "*")));
     }
 
