@@ -63,13 +63,15 @@ final class TriggerIT {
     void nodeReceivesTheTriggerWithItsIdAndSource() throws Exception {
         ScriptedNode node = node("web1", event("lock-won"));
         assertEquals(ExitCode.DONE.value(), trigger("price stock --id nightly").exitCode());
+        JsonObject received = node.received();
+        assertTrue(String.valueOf(received.remove("by")).endsWith("@web1"), "the message names the user");
         assertEquals(
                 new JsonObject()
                         .put("indexer", new JsonArray(List.of("price", "stock")))
                         .put("id", "nightly")
                         .put("source", "cli")
                         .put("redisDatabase", 0),
-                node.received());
+                received);
     }
 
     @Test
