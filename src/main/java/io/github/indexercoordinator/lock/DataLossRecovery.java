@@ -112,7 +112,7 @@ final class DataLossRecovery {
         for (LockStore store : stores.inWriteOrder()) {
             Copy copy = reading.copies().get(store);
             if (copy != null) {
-                Ledger next = copy.ledger().merge(withoutRun);
+                Ledger next = withKnownResult(copy.ledger(), reading.ledger()).merge(withoutRun);
                 writes.add(store.write(Write.release(terms.names(), copy, next, token, Optional.empty()))
                         .map(reply -> reply.applied() && applied.add(store)));
             }
@@ -123,6 +123,17 @@ final class DataLossRecovery {
             }
             return Future.succeededFuture(all.succeeded() ? WriteRound.Result.CONFLICT : WriteRound.Result.UNAVAILABLE);
         });
+    }
+
+    /**
+     * Updates a store's copy if it has the last run already, which hides no data loss. A run that was settled there
+     * without its result would get neither a takeover, nor its retry or dependent runs.
+     */
+    private static Ledger withKnownResult(Ledger stored, Ledger known) {
+        if (stored.fence() == 0 || stored.fence() != known.fence()) {
+            return stored;
+        }
+        return stored.merge(known);
     }
 
     /** Explains the wait to an operator. */

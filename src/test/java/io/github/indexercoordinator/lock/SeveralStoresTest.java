@@ -13,6 +13,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.lock.Decision.Kind;
 import io.github.indexercoordinator.lock.LockStore.Write;
 import io.github.indexercoordinator.lock.RaceOutcome.Unavailable;
@@ -20,7 +21,9 @@ import io.github.indexercoordinator.testing.SilenceableStore;
 import io.github.indexercoordinator.testing.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -256,6 +259,34 @@ final class SeveralStoresTest {
         assertThat(refusalOf(web1.poll()).kind()).isEqualTo(Kind.SETTLED);
 
         assertThat(ledgerIn(mysql)).isEqualTo(ledgerIn(redis));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recoveryWaitDoesNotSettleARunInAStoreWithoutItsResult(boolean triggered) {
+        Contender holder = new Contender("web3", time, withRequired(redis, mysql));
+        Grant grant = grantOf(holder.trigger(new TriggerRequest(Optional.of("t"), "test", time.now())));
+        LastRun failed = grant.run().ended(RunOutcome.FAILED, "", time.now().toMillis());
+        Retry retry =
+                Retry.plan(ledgerIn(redis), failed, List.of(ofSeconds(2)), 0).orElseThrow();
+        Ledger result = retry.storeIn(ledgerIn(redis).ended(failed, /* completed= */ true));
+        assertThat(LockOperations.mergeInto(redis, JOB, Copy.of(redis.ledger(JOB)), result)
+                        .succeeded())
+                .isTrue();
+        time.advance(TTL);
+        Contender reconnected = new Contender("web4", time, withRequired(redis, mysql));
+        reconnected.memory.reconnects().connected("mysql", time.now());
+        if (triggered) { // A reconnect alone delays only a poll.
+            redis.age = Duration.ZERO;
+            mysql.age = Duration.ZERO;
+        }
+
+        Future<RaceOutcome> outcome = triggered ? reconnected.trigger() : reconnected.poll();
+
+        assertThat(outcome.result()).isInstanceOf(RaceOutcome.Recovering.class);
+        assertThat(ledgerIn(mysql).settledFence()).isEqualTo(failed.fence());
+        assertThat(Retry.outstanding(ledgerIn(mysql))).contains(retry);
+        assertThat(ledgerIn(mysql).last().info().outcome()).isEqualTo(RunOutcome.FAILED);
     }
 
     @Test
