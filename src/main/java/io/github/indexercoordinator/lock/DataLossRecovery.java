@@ -95,7 +95,7 @@ final class DataLossRecovery {
     }
 
     /**
-     * Stores a decision's ledger without its last run. Restoring the last run as well would hide the data loss from
+     * Stores a decision's ledger without restoring a lost run. Restoring that run as well would hide the data loss from
      * other nodes, which would then stop waiting for the holder. Never fails.
      */
     Future<WriteRound.Result> storeTriggers(Reading reading, Ledger decided, String token) {
@@ -107,12 +107,13 @@ final class DataLossRecovery {
                 decided.pause(),
                 decided.triggerIds(),
                 decided.fields());
+        Ledger result = intactResult(reading);
         Set<LockStore> applied = new HashSet<>();
         List<Future<?>> writes = new ArrayList<>();
         for (LockStore store : stores.inWriteOrder()) {
             Copy copy = reading.copies().get(store);
             if (copy != null) {
-                Ledger next = withKnownResult(copy.ledger(), reading.ledger()).merge(withoutRun);
+                Ledger next = copy.ledger().merge(result).merge(withoutRun);
                 writes.add(store.write(Write.release(terms.names(), copy, next, token, Optional.empty()))
                         .map(reply -> reply.applied() && applied.add(store)));
             }
@@ -126,14 +127,16 @@ final class DataLossRecovery {
     }
 
     /**
-     * Updates a store's copy if it has the last run already, which hides no data loss. A run that was settled there
-     * without its result would get neither a takeover, nor its retry or dependent runs.
+     * The whole ledger if its last run has ended and the stores still have that run, so that no data loss is hidden.
+     * Otherwise an empty one. A run that is settled without its result gets no takeover, retry or dependent run.
      */
-    private static Ledger withKnownResult(Ledger stored, Ledger known) {
-        if (stored.fence() == 0 || stored.fence() != known.fence()) {
-            return stored;
+    private Ledger intactResult(Reading reading) {
+        Ledger known = reading.ledger();
+        if (known.last().info().endedAtMillis() > 0
+                && stores.haveKeptData(reading.copies().values(), known.fence())) {
+            return known;
         }
-        return stored.merge(known);
+        return Ledger.NONE;
     }
 
     /** Explains the wait to an operator. */

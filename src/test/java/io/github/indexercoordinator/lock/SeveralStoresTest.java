@@ -290,6 +290,24 @@ final class SeveralStoresTest {
     }
 
     @Test
+    void recoveryWaitCopiesTheResultToAStoreThatMissedTheWholeRun() {
+        Contender holder = new Contender("web3", time, anyOf(1, redis));
+        Grant grant = grantOf(holder.trigger(new TriggerRequest(Optional.of("t"), "test", time.now())));
+        holder.complete(holder.lease(grant), grant);
+        redis.age = Duration.ZERO;
+        Contender restarted = new Contender("web4", time, withRequired(mysql, redis));
+        assertThat(new LockOperations(anyOf(1, mysql))
+                        .pause(JOB, new Pause.Order(TTL, "ops", ""))
+                        .succeeded())
+                .isTrue(); // Redis lacks the pause, so the poll must store its answer.
+
+        assertThat(restarted.poll().result()).isInstanceOf(RaceOutcome.Recovering.class);
+
+        assertThat(ledgerIn(mysql).settledFence()).isEqualTo(grant.run().fence());
+        assertThat(ledgerIn(mysql).last().info().outcome()).isEqualTo(RunOutcome.SUCCEEDED);
+    }
+
+    @Test
     void pollDoesNotCopyARunInProgressWithoutItsLock() {
         new Contender("web3", time, anyOf(1, redis)).granted();
 
