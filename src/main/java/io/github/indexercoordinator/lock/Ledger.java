@@ -207,7 +207,10 @@ public record Ledger(
         RunInfo run = last.info();
         boolean failedItself =
                 run.failures().times() > 0 && run.failures().runId().equals(last.id());
-        boolean withdrawn = AbandonedRun.isWithdrawn(this, known.fence());
+        // A store that has lost the abandonment has no withdrawal either.
+        boolean neverStarted =
+                run.neverStarted() && known.last.info().failures().runId().equals(last.id());
+        boolean withdrawn = neverStarted || AbandonedRun.isWithdrawn(this, known.fence());
         if (failedItself
                 || withdrawn
                 || !run.failures().precede(known.last.info().failures())) {

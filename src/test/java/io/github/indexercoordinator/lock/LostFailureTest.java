@@ -66,6 +66,17 @@ final class LostFailureTest {
         assertThat(failures(stored.supplementedBy(known))).isEqualTo(failures(stored));
     }
 
+    @Test
+    void abandonmentThatTheStoreHasLostIsNotRestoredForACommandThatNeverStarted() {
+        LastRun grant = new LastRun(1_000_000, "web1:1:0000000000000001", 0, RunInfo.exec("web1"));
+        Ledger granted = SlotRun.mark(Ledger.NONE.execStarted(grant), "www-data");
+        Ledger known = SlotRun.abandon(granted, grant.execEnded(RunOutcome.INTERRUPTED, 1000), 61_000);
+        Ledger stored = SlotRun.withdraw(granted, grant.neverStarted(70_000));
+
+        assertThat(failures(known).times()).isOne();
+        assertThat(failures(stored.supplementedBy(known)).times()).isZero();
+    }
+
     private static RunInfo.Failures failures(Ledger ledger) {
         return ledger.last().info().failures();
     }
