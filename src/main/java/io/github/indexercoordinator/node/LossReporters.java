@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.node;
 
-import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventId;
 import io.github.indexercoordinator.monitor.fleet.members.Membership;
 import io.github.indexercoordinator.monitor.history.ExecLossRecord;
@@ -19,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -34,7 +31,6 @@ final class LossReporters {
     private final Vertx vertx;
     private final Map<String, RedisLink> links;
     private final Map<RedisLink, LossReporter> reporters = new HashMap<>();
-    private final Set<String> unpublishedExecs = ConcurrentHashMap.newKeySet();
     private final List<RepeatingTimer> timers = new ArrayList<>();
     private boolean left;
 
@@ -55,25 +51,8 @@ final class LossReporters {
         repeat(() -> ofCommands.collect(this::observeLoss), Membership.HEARTBEAT);
     }
 
-    /**
-     * Receives the events of an {@code exec} on the local socket. If Redis missed the start event, the end event also
-     * counts as lost.
-     *
-     * @return whether Redis lacks the event
-     */
-    boolean observeExec(CoordinatorEvent event) {
-        if (event instanceof CoordinatorEvent.LockWon start
-                && !start.run().stores().containsAll(links.keySet())) {
-            unpublishedExecs.add(start.run().runId());
-        } else if (!(event instanceof CoordinatorEvent.Released end
-                && unpublishedExecs.remove(end.run().runId()))) {
-            return false;
-        }
-        observeLoss();
-        return true;
-    }
-
-    private void observeLoss() {
+    /** Records that a Redis server has missed an event of an {@code exec}. */
+    void observeLoss() {
         reporters.values().forEach(LossReporter::observeLoss);
     }
 

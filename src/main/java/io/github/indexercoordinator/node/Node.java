@@ -318,14 +318,17 @@ final class Node implements StoreHealth.Listener {
         });
     }
 
-    /** Receives the events of an {@code exec} on the local socket. The lock stores publish its start and its end. */
+    /**
+     * Receives the events of an {@code exec} on the local socket. Its start and its end are left to the lock stores, and
+     * arrive a second time if Redis has missed them.
+     */
     void publishExec(CoordinatorEvent event, boolean publishedByStore) {
         if (event instanceof CoordinatorEvent.Skipped) {
             events.publish(event, publishedByStore);
-            return;
-        }
-        history.recordExec(event, publishedByStore);
-        if (history.losses().observeExec(event)) {
+        } else if (publishedByStore) {
+            history.recordExec(event, publishedByStore);
+        } else {
+            history.losses().observeLoss();
             events.publishInRedis(event);
         }
     }

@@ -102,6 +102,30 @@ final class RunListIT extends InstalledFleetSite {
                 .doesNotContainKey("durationMs");
     }
 
+    @Test
+    @Tag("slow")
+    void execThatEndsEarlyInALongRedisOutageKeepsItsResult() throws Exception {
+        fleet.define("dump", "command: [], ttl: 10s, heartbeat: 1s, killGrace: 1s");
+        fleet.start(Setup.BOTH, 1);
+        var first = fleet.socketCommand("exec dump -- sh -c 'until test -e finish; do sleep 0.1; done; exit 3'");
+        pollSlowly("Redis has the start", () -> runs("dump").size() == 1);
+        fleet.stores.redisServer().saveAndStop();
+        pollSlowly("the node reports the outage", () -> fleet.problems().contains("store-down redis"));
+        Files.createFile(fleet.file("finish"));
+        first.awaitExit(3);
+        // The node stops repeating the first run's release after two TTLs.
+        fleet.socketCommand("exec dump -- sleep 22").awaitExit(0);
+
+        fleet.stores.redisServer().start();
+
+        pollSlowly(
+                "both results are in the record",
+                () -> runs("dump").stream()
+                        .map(run -> String.valueOf(run.getValue("exitCode")))
+                        .toList()
+                        .equals(List.of("0", "3")));
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"MEMORY", "MYSQL"})
     void usedIdSaysWhenItRan(Setup setup) throws Exception {

@@ -46,6 +46,7 @@ final class RelayedCommand implements Exec.Workload {
     private final WorkHost host;
     private final Consumer<String> toClient;
     private @Nullable Exec exec;
+    private @Nullable CoordinatorEvent lastEvent;
     private Future<Exec.Result> result = Future.failedFuture("not requested yet");
     private final RelayedGuard guard;
 
@@ -146,12 +147,18 @@ final class RelayedCommand implements Exec.Workload {
 
     @Override
     public void onRunEvent(CoordinatorEvent event) {
-        history.publish(event, /* publishedByStore= */ false);
+        lastEvent = event;
+        history.publish(event, /* publishedByStore= */ true);
+    }
+
+    @Override
+    public void eventNotPublished() {
+        history.publish(requireNonNull(lastEvent), /* publishedByStore= */ false);
     }
 
     @Override
     public void dropped(CoordinatorEvent.Skipped event) {
-        onRunEvent(event);
+        history.publish(event, /* publishedByStore= */ false);
     }
 
     @Override
