@@ -87,12 +87,19 @@ final class ConfigMismatchRule extends NodeRule {
         String correction = node.isEmbedded() || reference.isEmbedded()
                 ? "give both the same settings and jobs"
                 : "compare the output of indexer-coordinator config show on both, correct the file";
+        String otherCause;
+        if (node.version().equals(reference.version())) {
+            otherCause = "If they are different applications, give each its own namespace, and stop all of an"
+                    + " application's nodes for that change. Otherwise, ";
+        } else {
+            otherCause =
+                    "Their versions differ, and so can their defaults. Finish the upgrade. If the problem remains, ";
+        }
         return problem(
                 node,
                 node.name() + " has a different configuration than " + reference.name(),
                 difference(node, reference.configuration(), nodes),
-                "If they are different applications, give each its own namespace, and stop all of an application's"
-                        + " nodes for that change. Otherwise, " + correction + ", then " + applyOn(node));
+                otherCause + correction + ", then " + applyOn(node));
     }
 
     private Problem differsFromFile(Member node, String file, Membership nodes) {

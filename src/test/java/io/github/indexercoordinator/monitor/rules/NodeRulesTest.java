@@ -42,6 +42,16 @@ final class NodeRulesTest {
         assertThat(problem).returns(severity, Problem::severity).returns(false, Problem::quiet);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.2.0, If they are different applications", "2.0.0, Their versions differ"})
+    void mismatchDuringAnUpgradeAdvisesFinishingIt(String version, String advice) throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("");
+        fleet.versions.put("web0", version);
+        fleet.node("web0", Duration.ZERO, Fleet.configuration("web0", "indexers: { feed: {} }"), new JsonObject());
+
+        assertThat(fleet.report().problems().get(0).remedy()).startsWith(advice).contains("config show");
+    }
+
     @Test
     void mismatchWithJobsConfiguredInCodeDoesNotAdviseDeployingTheFile() throws Exception {
         SnapshotBuilder fleet = new SnapshotBuilder("", "command: []");

@@ -51,6 +51,8 @@ final class SnapshotBuilder {
      */
     final Map<String, String> databases = new HashMap<>();
 
+    final Map<String, String> versions = new HashMap<>();
+
     Pause pause = Pause.NONE;
     Optional<Expectation> expectation = Optional.empty();
     Optional<String> storeError = Optional.empty();
@@ -86,7 +88,7 @@ final class SnapshotBuilder {
     void node(String name, Duration heartbeatAge, Configuration loaded, JsonObject report) {
         Member member = new Member(
                 name,
-                "0.2.0",
+                versions.getOrDefault(name, "0.2.0"),
                 "host",
                 loaded.hash(),
                 databases.getOrDefault(name, ""),
