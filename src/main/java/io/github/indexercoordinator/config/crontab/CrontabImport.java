@@ -29,7 +29,7 @@ public final class CrontabImport {
 
         A job or a prefixed line runs on ONE server, and is skipped while its previous run is in progress.
         Per-server lines, such as the cleanup of local files, must stay in cron on every server: remove their jobs here.
-        Background processes are killed 5 s after the command exits. If a program leaves work running, set waitForChildren.
+        A run fails if a background process outlasts its command by 5 s and is killed. To allow longer, set waitForChildren.
         Unlike under cron, a failed step in a pipe fails the run. A shell in the main file's defaults overrides that rule.
         A job's output is stored, not mailed. For alerts, set notify.targets. For alerts about any output, add warnOnOutput.
         """;
