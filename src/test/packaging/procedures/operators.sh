@@ -27,5 +27,5 @@ unit web1 restart
 exits 1 on web1 test -e /run/indexer-coordinator/door-token
 
 # The manual's steps opt in to the operators' group.
-on web1 bash -ec "$(grep -B1 -A1 -h '^sudo chgrp' "$PROJECT/docs/reference/upgrading.md")"
+on web1 bash -ec "$(grep -B1 -A1 -h '^sudo chgrp' "$PROJECT/docs/reference/installation.md")"
 prints '660 indexer-coordinator\n640 indexer-coordinator' on web1 stat -c '%a %G' /run/indexer-coordinator/door{,-token}
