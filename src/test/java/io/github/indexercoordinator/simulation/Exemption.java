@@ -14,7 +14,7 @@ public enum Exemption {
     NEW_JOB_BESIDE_GROUP_ALL(0.5, "settings", "A node that has not reloaded yet can still start its `all` job"),
 
     REPEAT_AFTER_DATA_LOSS(4, "jobs", "If Redis restarts empty or returns to an older state, a trigger can run again"),
-    REPEAT_OF_UNSTORED_RESULT(8, "guarantees", "a run is repeated if its node cannot store the result"),
+    REPEAT_OF_UNSTORED_RESULT(8, "guarantees", "counts as interrupted if its node cannot store the result"),
     WAITING_SLOT_AFTER_DATA_LOSS(0.5, "jobs", "a waiting slot or call can repeat a finished run"),
     RELEASED_EVENT_LOST(2, "events", "The event can be missing after Redis has lost data"),
     EVENT_SENT_TWICE(5, "events", "After a lost reply or an outage, an event can arrive twice"),
