@@ -35,6 +35,11 @@ final class DefaultShellTest {
                 "echo -n start && printf '%s\\n' a && false | cat",
                 ". /dev/null && false | cat",
                 "false <<END | cat⏎a; b⏎END",
+                "false | cat || exit 1",
+                "false | cat && touch uploaded || false",
+                "false || false | cat",
+                "false | cat || true && false | cat",
+                ". /dev/null || exit 2 && false | cat",
                 "false | head -1"
             })
     void failureInAPipelineFailsTheRun(String line) throws Exception {
@@ -54,14 +59,55 @@ final class DefaultShellTest {
             strings = {
                 "cd /srv && dump",
                 "echo 'a\\nb' | load",
-                "dump | gzip || alert",
+                "dump || alert",
+                "dump | gzip || true",
+                "cd /srv && dump | gzip ||⏎ :",
+                "(dump | gzip) || true",
+                "sh -c 'on; off' || alert",
+                "if ready; set; then dump; fi",
+                "if list | grep -q ok; then dump; fi",
+                "ps ax | grep -v grep | grep -q worker || start",
+                "bin/magento cron:run 2>&1 | grep -v \"Ran jobs by schedule\" >> log",
                 "dump | grep -q ok",
                 "dump | grep WARNING",
                 "on; code=$?; off; exit $code",
                 "work; [ $? -ne 0 ] && echo failed"
             })
     void otherLineWithoutAHiddenFailureRunsUnderSh(String line) {
-        assertThat(load.indexer("a", job(line, "")).command()).isEqualTo(Shell.SH.command(line));
+        assertThat(load.indexer("a", job(line, "")).command()).isEqualTo(Shell.SH.command(line.replace('⏎', '\n')));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"false | cat || touch alerted", "false | cat && exit || true && touch alerted"})
+    void failureInAPipelineReachesItsHandler(String line) throws Exception {
+        String yaml = job(line, "");
+
+        new ProcessBuilder(load.indexer("a", yaml).command())
+                .directory(folder.toFile())
+                .start()
+                .waitFor();
+
+        assertThat(folder.resolve("alerted")).exists();
+        assertThat(load.of(yaml).warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "if dump | gzip; then upload; fi",
+                "if ! dump | gzip; then alert; fi",
+                "if done_today; then :; elif dump | gzip; then upload; fi",
+                "until dump | gzip; do sleep 1; done",
+                "(dump | gzip) || alert",
+                "dump | gzip || { alert; exit 1; }",
+                "dump | gzip || exit 1; upload"
+            })
+    void handledPipeInAConditionOrGroupMustChooseItsShell(String line) {
+        assertThat(load.faultsOf(job(line, "")))
+                .singleElement()
+                .asString()
+                .contains("can hide a failure", "shell: bash", "shell: sh");
+        assertThat(load.of(job(line, "shell: bash")).warnings()).isEmpty();
     }
 
     @ParameterizedTest
@@ -75,6 +121,7 @@ final class DefaultShellTest {
                 "list | while read f; do load $f; done",
                 "if ready; then dump | gzip; fi",
                 "sh -c 'dump | gzip' | tee log",
+                "sh -c 'dump | gzip' || alert",
                 "! dump | gzip | upload",
                 ". ./steps | tee log && dump | gzip && . ./more",
                 "eval \"$STEPS\" | tee log",

@@ -34,6 +34,7 @@ final class ShellWarningsTest {
                 "cd missing\nfalse\necho done",
                 "true; false; true",
                 "cd missing && ls; echo done",
+                "false && ls\nls",
                 "ls && false && ls",
                 "ls && false | cat && ls",
                 "echo start; false",
@@ -96,7 +97,7 @@ final class ShellWarningsTest {
     @ValueSource(
             strings = {
                 "dump || true; upload",
-                "dump | gzip || alert",
+                "dump | gzip || true",
                 "set -euo pipefail\ndump | gzip\nupload",
                 "[ -f stop ] && exit 0; dump",
                 "awk '{a,b}' \"{c,d}\" '$RANDOM' source"

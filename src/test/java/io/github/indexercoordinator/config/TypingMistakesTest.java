@@ -66,7 +66,7 @@ final class TypingMistakesTest {
                 "['/opt/my app/run', 'two --words']",
                 "[ssh, host, bin/feed --full]",
                 "⏎- sh⏎- -c⏎- |⏎  cd /tmp && # a comment⏎  bin/feed",
-                "⏎- sh⏎- -c⏎- >⏎  cd /tmp &&⏎  php⏎  bin/feed⏎  --full⏎  | gzip || alert",
+                "⏎- sh⏎- -c⏎- >⏎  cd /tmp &&⏎  php⏎  bin/feed⏎  --full⏎  | gzip || true",
                 "⏎- sh⏎- -c⏎- bin/feed --full # a comment"
             })
     void aCommandThatRunsAsWrittenCausesNoWarning(String written) {

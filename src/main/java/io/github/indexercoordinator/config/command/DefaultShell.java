@@ -37,8 +37,8 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
     }
 
     /**
-     * Whether the line is one pipeline, or several that are joined by {@code &&}, so that {@code -e} has no step to skip.
-     * A group in it may hold one statement.
+     * Whether the line is one pipeline, or several that are joined by {@code &&} and {@code ||}, so that {@code -e} has
+     * no step to skip. Unless {@code ||} joins them, they may have groups that hold one statement.
      */
     public static boolean isChainOfPipelines(String line) {
         List<Token> tokens = ShellScanner.scan(line).stream()
@@ -48,24 +48,28 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
         boolean startsCommand = true;
         boolean hasEnded = false;
         boolean readsScript = false;
+        boolean hasGroup = false;
+        boolean hasAlternative = false;
         for (Token token : tokens) {
             if (token.is(";", "\n")) {
                 hasEnded |= !startsCommand;
             } else if (token.is(")") || (token.is("}") && hasEnded)) {
                 groups--;
                 hasEnded = false;
-            } else if (hasEnded || token.is("&", ";;") || (token.is("||") && groups == 0)) {
+            } else if (hasEnded || token.is("&", ";;")) {
                 return false;
             } else if (token.is("(") || (token.is("{") && startsCommand)) {
                 groups++;
+                hasGroup = true;
             } else if (startsCommand && token.is("!", "if", "for", "while", "until", "case")) {
                 return false;
             } else {
-                // -e applies to the steps of a script that . reads, except to the left of &&.
-                readsScript = !token.is("&&") && (readsScript || (startsCommand && token.is(".", "source")));
+                // -e applies to the steps of a script that . reads, except to the left of && or ||.
+                readsScript = !token.is("&&", "||") && (readsScript || (startsCommand && token.is(".", "source")));
+                hasAlternative |= token.is("||") && groups == 0;
                 startsCommand = token.kind() == Kind.OPERATOR;
             }
         }
-        return !readsScript;
+        return !readsScript && !(hasGroup && hasAlternative);
     }
 }

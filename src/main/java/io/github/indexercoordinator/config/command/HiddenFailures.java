@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds the places in a shell line where a command can fail while the line succeeds. A failure counts as handled in a
- * condition, in a statement with {@code ||}, and if the line examines {@code $?}. The commands inside a command
- * substitution are not analyzed.
+ * condition, in a statement with {@code ||}, and if the line examines {@code $?}. A pipe hides a failure from such a
+ * handler too. The commands inside a command substitution are not analyzed.
  */
 final class HiddenFailures {
     /** Commands whose failure does not matter, or makes the shell exit anyway. */
@@ -64,6 +65,10 @@ final class HiddenFailures {
 
     private final List<Token> tokens;
     private final List<Cause> found = new ArrayList<>();
+
+    /** The findings about pipes that still count in a condition or in a statement with {@code ||}. */
+    private final List<Cause> hiddenFromHandlers = new ArrayList<>();
+
     private int at;
     private int depth;
     private boolean errexit;
@@ -86,10 +91,12 @@ final class HiddenFailures {
      * options.
      */
     static Optional<Cause> in(List<String> command) {
-        return in(command, 0);
+        HiddenFailures search = search(command, 0);
+        return Stream.concat(search.found.stream(), search.hiddenFromHandlers.stream())
+                .findFirst();
     }
 
-    private static Optional<Cause> in(List<String> command, int depth) {
+    private static HiddenFailures search(List<String> command, int depth) {
         int index = ShellLine.indexIn(command).orElseThrow();
         String line = command.get(index);
         HiddenFailures search = new HiddenFailures(line, depth);
@@ -105,7 +112,7 @@ final class HiddenFailures {
         if (line.contains("=$?") && search.tokens.stream().anyMatch(token -> token.is("exit", "[", "[[", "test"))) {
             search.found.removeIf(Cause.NEXT_COMMAND::equals);
         }
-        return search.found.stream().findFirst();
+        return search;
     }
 
     /**
@@ -169,16 +176,36 @@ final class HiddenFailures {
     }
 
     private Risk pipeline() {
+        int known = hiddenFromHandlers.size();
+        boolean isNegated = skip("!");
+        boolean endsInQuietGrep = false;
         Risk risk = command();
         while (skip("|", "|&")) {
             int start = at;
             Risk next = command();
-            if (risk != Risk.NONE && !pipefail && !CommandWarnings.isQuietGrep(wordsFrom(start))) {
+            endsInQuietGrep = CommandWarnings.isQuietGrep(wordsFrom(start));
+            if (risk != Risk.NONE && !pipefail && !endsInQuietGrep) {
                 found.add(Cause.PIPE);
+                hiddenFromHandlers.add(Cause.PIPE);
             }
             risk = worse(risk, next) == Risk.NONE ? Risk.NONE : ofFailure();
         }
-        return risk;
+        // With pipefail, the early exit of grep -q could fail the pipeline, and start its handler despite a match.
+        if (endsInQuietGrep || isResultIgnored()) {
+            hiddenFromHandlers.subList(known, hiddenFromHandlers.size()).clear();
+        }
+        return isNegated ? Risk.NONE : risk;
+    }
+
+    /** Whether {@code || true} or {@code || :} follows. */
+    private boolean isResultIgnored() {
+        if (at == tokens.size() || !tokens.get(at).is("||")) {
+            return false;
+        }
+        return tokens.subList(at + 1, tokens.size()).stream()
+                .dropWhile(token -> token.is("\n"))
+                .limit(1)
+                .anyMatch(token -> token.is("true", ":"));
     }
 
     private Risk command() {
@@ -216,7 +243,7 @@ final class HiddenFailures {
         Risk risk = Risk.NONE;
         do {
             if (!tokens.get(at - 1).is("else")) {
-                skipCondition(afterCondition, end);
+                condition(afterCondition, end);
             }
             risk = worse(risk, statements(end, nextCondition, "else"));
         } while (skip(nextCondition, "else"));
@@ -224,7 +251,7 @@ final class HiddenFailures {
     }
 
     private Risk loop() {
-        skipCondition("do", "do");
+        condition("do", "do");
         Risk risk = statements("done");
         if (risk == Risk.CONTINUES) {
             found.add(Cause.NEXT_COMMAND);
@@ -232,7 +259,15 @@ final class HiddenFailures {
         return risk;
     }
 
-    private void skipCondition(String last, String end) {
+    /** Reads a condition, or skips the words of {@code for} and {@code case}. */
+    private void condition(String last, String end) {
+        if (tokens.get(at - 1).is("if", "elif", "while", "until")) {
+            int known = found.size();
+            int guarded = lastGuarded;
+            var unused = statements(last, end);
+            found.subList(known, found.size()).clear();
+            lastGuarded = guarded;
+        }
         while (at < tokens.size() && !skip(last) && !tokens.get(at).is(end)) {
             at++;
         }
@@ -257,8 +292,14 @@ final class HiddenFailures {
         if (program.equals(Optional.of("set"))) {
             setOptions(words);
         }
-        if (ShellLine.indexIn(words).isPresent() && in(words, depth + 1).isPresent()) {
-            found.add(Cause.INNER_SHELL);
+        if (ShellLine.indexIn(words).isPresent()) {
+            HiddenFailures inner = search(words, depth + 1);
+            if (!inner.found.isEmpty()) {
+                found.add(Cause.INNER_SHELL);
+            }
+            if (!inner.hiddenFromHandlers.isEmpty()) {
+                hiddenFromHandlers.add(Cause.INNER_SHELL);
+            }
         }
         boolean canFail = program.map(name -> !HARMLESS.contains(name))
                 .orElseGet(() -> words.stream().anyMatch(SUBSTITUTION.asPredicate()));

@@ -28,6 +28,9 @@ final class ImportedShellTest {
     @CsvSource(delimiter = '¦', quoteCharacter = '´', textBlock = """
         /bin/sh   ¦ bin/dump --all                 ¦ /bin/sh -c                ¦ false
         /bin/sh   ¦ bin/dump | gzip > ${F}.gz      ¦ /bin/bash -eo pipefail -c ¦ false
+        /bin/sh   ¦ bin/dump | gzip || exit 1      ¦ /bin/bash -eo pipefail -c ¦ false
+        /bin/bash ¦ bin/dump | gzip || exit 1      ¦ /bin/bash -eo pipefail -c ¦ false
+        /bin/sh   ¦ if bin/a | gzip; then b; fi    ¦ /bin/sh -c                ¦ true
         /bin/sh   ¦ bin/on; bin/import; bin/off    ¦ /bin/sh -c                ¦ true
         /bin/sh   ¦ echo 'a\\tb' | bin/load | gzip  ¦ /bin/sh -c                ¦ true
         /bin/sh   ¦ bin/load | gzip%input          ¦ /bin/sh -c                ¦ true
