@@ -188,6 +188,13 @@ public final class ShellLine {
                         .allMatch(RETURNS_AT_ONCE.asMatchPredicate());
     }
 
+    /** The whole line, and the text of each command substitution in it. */
+    public static List<String> scripts(String line) {
+        return ShellExpansions.of(line).scripts().stream()
+                .map(ShellExpansions.Script::text)
+                .toList();
+    }
+
     /** The words of each command, without quotes, comments and redirections. */
     public static List<List<String>> commands(String line) {
         List<List<String>> commands = new ArrayList<>();
