@@ -214,7 +214,8 @@ defaults:
   # Files with NAME=value lines, relative to the directory. They are read before each run.
   #envFile: []
   # Files that the application reads itself, in the directory. Their secrets are masked, and nothing is exported.
-  #maskFile: [.env, .env.local]
+  # If omitted, these files are also read in the directory of a cd that starts the command.
+  #maskFile: [.env, .env.local, .env.prod, .env.prod.local, .env.production, .env.production.local]
   # With true, a run that succeeds but prints something opens the warning unexpected-output.
   #warnOnOutput: false
   # Notify after this many consecutive failures. auto: the value of notify.failures.

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.command.ShellLine;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.FileContent;
 import java.io.IOException;
@@ -29,7 +30,8 @@ public final class MaskFile {
     /** Has no secrets and no warnings. */
     public static final MaskFile NONE = new MaskFile();
 
-    static final List<String> DEFAULT_NAMES = List.of(".env", ".env.local");
+    static final List<String> DEFAULT_NAMES =
+            List.of(".env", ".env.local", ".env.prod", ".env.prod.local", ".env.production", ".env.production.local");
 
     /** Short, because a job may work without the default files, even if their file system hangs. */
     private static final Duration DEFAULT_FILES_LIMIT = Duration.ofSeconds(2);
@@ -97,13 +99,14 @@ public final class MaskFile {
         Map<Path, byte[]> contents = new ConcurrentSkipListMap<>();
         try {
             Path directory = Path.of(job.directory());
-            var unused = FileAccess.to("the default mask files in " + directory)
+            Optional<String> entered = leadingCd(job);
+            // The name includes both directories, so that a hung one does not block the access of other jobs.
+            var unused = FileAccess.to("the default mask files in " + directory
+                            + entered.map(" and "::concat).orElse(""))
                     .within(DEFAULT_FILES_LIMIT)
                     .call(() -> {
-                        DEFAULT_NAMES.stream()
-                                .map(directory::resolve)
-                                .forEach(file ->
-                                        FileContent.ifRegular(file).ifPresent(bytes -> contents.put(file, bytes)));
+                        readDefaults(directory, contents);
+                        entered.ifPresent(path -> readDefaults(directory.resolve(path), contents));
                         return contents;
                     });
         } catch (FileAccess.NoResponseException | InvalidPathException unreadable) {
@@ -113,6 +116,21 @@ public final class MaskFile {
         contents.forEach(all::add);
         all.warnings.clear();
         return all;
+    }
+
+    private static void readDefaults(Path directory, Map<Path, byte[]> contents) {
+        for (String name : DEFAULT_NAMES) {
+            Path file = directory.resolve(name);
+            FileContent.ifRegular(file).ifPresent(bytes -> contents.put(file, bytes));
+        }
+    }
+
+    /** The directory of a {@code cd} that starts the job's shell line. Variables in it are not expanded. */
+    private static Optional<String> leadingCd(IndexerSettings job) {
+        return ShellLine.in(job.command())
+                .flatMap(line -> ShellLine.commands(line).stream().findFirst())
+                .filter(words -> words.size() == 2 && words.get(0).equals("cd"))
+                .map(words -> words.get(1));
     }
 
     private static MaskFile ofNamed(IndexerSettings job, List<String> names) {

@@ -129,6 +129,26 @@ final class MaskFileTest {
         assertThat(file.warnings()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {".env.prod", ".env.prod.local", ".env.production", ".env.production.local"})
+    void productionFilesAreMaskedByDefault(String name) throws Exception {
+        Files.writeString(folder.resolve(name), "DB_PASSWORD=hunter2");
+
+        assertThat(MaskFile.read(job("")).secrets()).containsExactly("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cd app && work", "cd \"FOLDER/app\" || exit 1; work", "(cd FOLDER/app/ && work) > log"})
+    void defaultFilesAreAlsoReadAfterALeadingCd(String line) throws Exception {
+        Files.writeString(folder.resolve(".env"), "API_TOKEN=hunter2");
+        Files.writeString(Files.createDirectory(folder.resolve("app")).resolve(".env"), "API_TOKEN=swordfish");
+        String command = "command: '" + line.replace("FOLDER", folder.toString()) + "'";
+
+        assertThat(MaskFile.readForRun(job(command)).join().secrets())
+                .containsExactlyInAnyOrder("hunter2", "swordfish");
+        assertThat(MaskFile.read(job(command + ", maskFile: .env")).secrets()).containsExactly("hunter2");
+    }
+
     @Test
     void maskFileReplacesTheDefaultFiles() throws Exception {
         Files.writeString(folder.resolve(".env"), "API_TOKEN=hunter2");
