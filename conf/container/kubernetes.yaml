@@ -1,7 +1,7 @@
 # Two nodes and a CronJob, from the image that a Dockerfile in this directory builds.
 # Set the image, the address of Redis and your jobs, and create the token first:
 #   kubectl create secret generic indexer-coordinator --from-literal=token="$(openssl rand -hex 32)"
-# A node does not notice a changed ConfigMap. After "kubectl apply", restart the pods one by one:
+# A node only reports a changed ConfigMap. After "kubectl apply", restart the pods one by one:
 #   kubectl rollout restart statefulset/indexer-coordinator
 apiVersion: v1
 kind: ConfigMap

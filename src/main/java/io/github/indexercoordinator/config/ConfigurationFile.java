@@ -60,7 +60,9 @@ record ConfigurationFile(Path path, String text, Optional<GroupPrincipal> operat
         try {
             return FileAccess.to(path).call(work);
         } catch (FileAccess.NoResponseException hung) {
-            throw fault(String.valueOf(hung.getMessage()));
+            ConfigurationException fault = fault(String.valueOf(hung.getMessage()));
+            fault.initCause(hung);
+            throw fault;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.config;
 
+import io.github.indexercoordinator.config.yaml.Place;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -19,7 +21,7 @@ import java.util.regex.PatternSyntaxException;
  * Finds and reads the files that {@code include} names. A file or directory that cannot be read is an error, because
  * skipping it would remove its jobs.
  */
-record IncludeSearch(Values values) {
+record IncludeSearch(Values values, List<String> globs) {
     private static final Pattern WILDCARD = Pattern.compile("[*?\\[{]");
     private static final Pattern SLASHES = Pattern.compile("/+");
     private static final List<String> EXTENSIONS = List.of(".yaml", ".yml", ".YAML", ".YML", ".Yaml", ".Yml");
@@ -37,6 +39,16 @@ record IncludeSearch(Values values) {
         } catch (ConfigurationException hungOrTooLarge) {
             values.faultInIncludes(hungOrTooLarge);
         }
+        return files;
+    }
+
+    /** Returns the main file, followed by the files that the active globs match now. An unreadable file has no text. */
+    static List<ConfigurationFile> readAgain(ConfigurationFile main, EffectiveSettings active)
+            throws ConfigurationException {
+        Values discarded = new Values(Document.empty(Place.file(main.path())), new Faults());
+        List<String> globs = Objects.requireNonNull(active.byPath().get(KEY)).as(Schema.INCLUDE);
+        List<ConfigurationFile> files = new ArrayList<>(List.of(main));
+        new IncludeSearch(discarded, globs).readInto(files, main);
         return files;
     }
 
@@ -69,7 +81,7 @@ record IncludeSearch(Values values) {
     private Set<Path> find(Path folder) throws ConfigurationException {
         Set<Path> found = new LinkedHashSet<>();
         Set<Path> otherExtension = new LinkedHashSet<>();
-        for (String glob : values.get(Schema.INCLUDE)) {
+        for (String glob : globs) {
             found.addAll(expandWithinLimit(folder, glob));
             if (WILDCARD.matcher(glob).find() && glob.matches("(?i).*\\.ya?ml")) {
                 String stem = glob.substring(0, glob.lastIndexOf('.'));

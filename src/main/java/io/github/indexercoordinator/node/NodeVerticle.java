@@ -6,6 +6,7 @@ import io.github.indexercoordinator.config.EnvPhpFollower;
 import io.github.indexercoordinator.config.LiveConfiguration;
 import io.github.indexercoordinator.config.RedisSettings.Topology;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.UnloadedEdits;
 import io.github.indexercoordinator.config.host.DaemonThreads;
 import io.github.indexercoordinator.config.host.FileAccess;
 import io.github.indexercoordinator.config.host.ThreadLifetime;
@@ -13,6 +14,8 @@ import io.github.indexercoordinator.guard.HandlerHost;
 import io.github.indexercoordinator.indexer.NodePhase;
 import io.github.indexercoordinator.indexer.StopWait;
 import io.github.indexercoordinator.monitor.fleet.EnvPhpProblem;
+import io.github.indexercoordinator.monitor.fleet.Problem;
+import io.github.indexercoordinator.monitor.fleet.ProblemKind;
 import io.github.indexercoordinator.monitor.fleet.ReloadProblems;
 import io.github.indexercoordinator.monitor.fleet.RemovedJob;
 import io.github.indexercoordinator.monitor.metrics.GlobalTelemetry;
@@ -296,6 +299,19 @@ public final class NodeVerticle extends VerticleBase {
                 configuration,
                 () -> envPhp.flatMap(EnvPhpFollower::change)
                         .map(change -> problem.of(change, configuration.reloadStatus())));
+        UnloadedEdits edits = new UnloadedEdits(configuration, host.wallClock());
+        node.fleet.localProblems().register(ProblemKind.CONFIG_MISMATCH, () -> Optional.of(notLoaded(node, edits)));
+    }
+
+    private List<Problem> notLoaded(Node node, UnloadedEdits edits) {
+        if (node.readiness.phase() != NodePhase.RUNNING) {
+            return List.of(); // A draining node cannot reload.
+        }
+        String name = configuration.current().node();
+        return edits.poll().stream()
+                .map(since -> ReloadProblems.notLoaded(
+                        name, isEmbedded(), since, host.wallClock().instant()))
+                .toList();
     }
 
     private List<EnvPhpWatch> envPhpWatch() {

@@ -14,6 +14,8 @@ import io.github.indexercoordinator.testing.Program;
 import io.github.indexercoordinator.testing.RedisProcess;
 import io.github.indexercoordinator.testing.ScriptedLauncher;
 import io.github.indexercoordinator.testing.Signal;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,6 +75,52 @@ final class ReloadIT {
         first.exit(0);
         assertThat(node.command("a").command().environment()).containsEntry("V", "new");
         assertThat(redis.command("get", "indexer_lock:group.g")).contains("web1");
+    }
+
+    @Test
+    void forgottenReloadIsReportedUntilTheNodeReloads() throws Exception {
+        Node node = start("jobs: { a: {} }");
+        write("jobs: { a: {}, added: {} }");
+
+        clock.set("2026-11-30T02:11:00Z");
+        eventually("the edit is listed", () -> !mismatches(node).isEmpty());
+        assertThat(mismatches(node).get(0).getMap())
+                .containsEntry("subject", "web1")
+                .containsEntry("severity", "warning")
+                .containsEntry("quiet", true);
+
+        clock.set("2026-11-30T02:21:00Z");
+        eventually(
+                "the edit is due for a notification",
+                () -> !mismatches(node).get(0).getBoolean("quiet"));
+        assertThat(node.http("GET", "/api/indexers").body()).doesNotContain("added");
+
+        node.reloader().reload(loader());
+        eventually("the problem has ended", () -> mismatches(node).isEmpty());
+    }
+
+    @Test
+    void drainingNodeReportsNoForgottenReload() throws Exception {
+        Node node = start("jobs: { a: { onInterrupt: fail } }");
+        node.request("a", "1");
+        ScriptedLauncher.Command running = node.command("a");
+        write("jobs: { a: {}, added: {} }");
+        clock.set("2026-11-30T02:11:00Z");
+        eventually("the edit is listed", () -> !mismatches(node).isEmpty());
+
+        Future<Void> stopped = node.undeploy();
+
+        eventually("the problem has ended", () -> mismatches(node).isEmpty());
+        running.exit(0);
+        eventually("the node has stopped", stopped::isComplete);
+    }
+
+    private static List<JsonObject> mismatches(Node node) throws Exception {
+        return new JsonObject(node.http("GET", "/api/status").body())
+                .getJsonArray("problems", JsonArray.of()).stream()
+                        .map(JsonObject.class::cast)
+                        .filter(problem -> problem.getString("kind").equals("config-mismatch"))
+                        .toList();
     }
 
     @Test

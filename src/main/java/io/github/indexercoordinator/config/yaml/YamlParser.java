@@ -89,6 +89,25 @@ public final class YamlParser {
         }
     }
 
+    /** Whether two texts differ at most in comments and layout. Builds no nodes, so it needs little memory. */
+    public static boolean isSameExceptForComments(String valid, String other) {
+        if (valid.equals(other)) {
+            return true;
+        }
+        try {
+            Parser first = new ParserImpl(new StreamReader(SeparatorTabs.replace(valid)), new LoaderOptions());
+            Parser second = new ParserImpl(new StreamReader(SeparatorTabs.replace(other)), new LoaderOptions());
+            while (first.peekEvent() != null) {
+                if (!first.getEvent().equals(second.getEvent())) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (YAMLException | NumberFormatException invalid) {
+            return false;
+        }
+    }
+
     private static void rejectPasteArtifacts(String text, Place file) throws InvalidValueException {
         Matcher space = NO_BREAK_SPACE.matcher(text);
         if (space.find()) {

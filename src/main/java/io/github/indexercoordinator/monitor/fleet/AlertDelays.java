@@ -32,7 +32,7 @@ import java.util.List;
  *       <td>{@code Incident}
  *   <tr><td>It fails again<td>{@link #OFFER_TIME}, {@link #REST_AFTER_FAILURE}<td>{@code TargetNotifier}
  *   <tr><td>A target keeps failing<td>{@link #DELIVERY_FAULT}<td>{@code DeliveryFaults}
- *   <tr><td>Configurations differ<td>{@link #ROLLOUT}<td>{@code ConfigMismatchRule}
+ *   <tr><td>Configurations differ<td>{@link #ROLLOUT}<td>{@code ConfigMismatchRule}, {@code ReloadProblems}
  * </table>
  */
 public final class AlertDelays {

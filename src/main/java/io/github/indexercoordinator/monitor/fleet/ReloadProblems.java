@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.Redactor;
 import io.github.indexercoordinator.config.ReloadStatus;
 import io.github.indexercoordinator.config.host.ServiceAdvice;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +41,24 @@ public final class ReloadProblems {
                 ProblemKind.RESTART_REQUIRED,
                 () -> Optional.of(
                         ofEnvPhp.get().map(List::of).orElseGet(() -> restartRequired(node, live.reloadStatus()))));
+    }
+
+    /**
+     * Reports configuration files that were edited without a reload. The problem has the same key as a mismatch that
+     * the health rules find for this node, so only one of them is listed.
+     */
+    public static Problem notLoaded(String node, boolean embedded, Instant since, Instant now) {
+        String remedy = "To reload, on " + node + ": " + ServiceAdvice.of("reload");
+        if (embedded) {
+            remedy = "Restart the application on " + node;
+        }
+        return Problem.warning(
+                        ProblemKind.CONFIG_MISMATCH,
+                        node,
+                        "The configuration files on " + node + " have changed since it loaded them",
+                        remedy)
+                .withSince(since)
+                .withQuiet(now.isBefore(since.plus(AlertDelays.ROLLOUT)));
     }
 
     /**

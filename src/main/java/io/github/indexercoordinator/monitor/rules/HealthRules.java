@@ -53,8 +53,11 @@ public final class HealthRules {
             new LongPauseRule());
 
     /** The problem kinds that both the rules and the nodes' heartbeats report. */
-    private static final Set<ProblemKind> ALSO_LOCAL =
-            Set.of(ProblemKind.STORE_DOWN, ProblemKind.DATABASE_MISMATCH, ProblemKind.UNREADABLE_STATE);
+    private static final Set<ProblemKind> ALSO_LOCAL = Set.of(
+            ProblemKind.STORE_DOWN,
+            ProblemKind.DATABASE_MISMATCH,
+            ProblemKind.CONFIG_MISMATCH,
+            ProblemKind.UNREADABLE_STATE);
 
     /** The problem kinds for a job that does not start. They depend on when and where the job is expected to run. */
     private static final Set<ProblemKind> OF_AN_EXPECTATION = Set.of(

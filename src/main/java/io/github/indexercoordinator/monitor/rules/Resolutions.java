@@ -40,7 +40,8 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
     static boolean isSuccessor(Problem problem) {
         return OF_A_RESULT.stream().anyMatch(problem::is)
                 || OF_A_WAIT.stream().anyMatch(problem::is)
-                || problem.is(ProblemKind.EXEC_FAILED);
+                || problem.is(ProblemKind.EXEC_FAILED)
+                || problem.is(ProblemKind.RELOAD_FAILED);
     }
 
     Resolution of(Problem ended) {
@@ -79,8 +80,8 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
             case MAGENTO_SETUP -> recoveredOrRemoved(isConfigured(subject) || hasApplicationLock(subject));
             case LONG_PAUSE, RESTORED_RUN, INDEX_INVALID, VIEW_STUCK, SEARCH_REJECTED ->
                 recoveredOrRemoved(isConfigured(subject));
-            case NODE_GONE, DUPLICATE_NODE, CONFIG_MISMATCH, RELOAD_FAILED, RESTART_REQUIRED ->
-                recoveredOrRemoved(isLive(subject));
+            case CONFIG_MISMATCH -> ofMismatch(subject);
+            case NODE_GONE, DUPLICATE_NODE, RELOAD_FAILED, RESTART_REQUIRED -> recoveredOrRemoved(isLive(subject));
             case DATABASE_MISMATCH -> recoveredOrRemoved(isLive(subject));
             case UNREADABLE_STATE ->
                 recoveredOrRemoved(subject.startsWith(Subjects.RECORDS_PREFIX) || isConfigured(subject));
@@ -125,6 +126,15 @@ record Resolutions(FleetSnapshot fleet, List<Problem> current) {
                 .filter(at -> of(ended) == Resolution.REMOVED)
                 .map(at -> "an operator")
                 .findFirst();
+    }
+
+    /** A node stops reporting its edited files when a reload fails, which is no recovery. */
+    private Resolution ofMismatch(String node) {
+        Problem.Key failed = new Problem.Key(ProblemKind.RELOAD_FAILED, node);
+        if (current.stream().anyMatch(problem -> problem.key().equals(failed) && !problem.quiet())) {
+            return Resolution.REPLACED;
+        }
+        return recoveredOrRemoved(isLive(node));
     }
 
     private static Resolution ofUnexpectedOutput(JobStatus job) {

@@ -2,11 +2,13 @@ package io.github.indexercoordinator.monitor.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.indexercoordinator.config.Configuration;
 import io.github.indexercoordinator.config.Limits;
 import io.github.indexercoordinator.e2e.Fleet;
 import io.github.indexercoordinator.monitor.fleet.JsonFields;
 import io.github.indexercoordinator.monitor.fleet.Problem;
 import io.github.indexercoordinator.monitor.fleet.ProblemKind;
+import io.github.indexercoordinator.monitor.fleet.ReloadProblems;
 import io.github.indexercoordinator.monitor.fleet.members.NodeReport;
 import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
@@ -119,6 +121,29 @@ final class NodeRulesTest {
         assertThat(NodeChecks.of(fleet.build(), "0.2.0"))
                 .extracting(Finding::grade)
                 .doesNotContain(Finding.Grade.PROBLEM);
+    }
+
+    @Test
+    void editThatTheNodeAndTheCommandBothFindIsListedOnce() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("timeout: 1h");
+        Problem edit = ReloadProblems.notLoaded("web1", false, Instant.EPOCH, Instant.EPOCH);
+        Configuration loaded = Fleet.configuration("web1", "indexers: { price: {} }");
+        fleet.node("web1", Duration.ZERO, loaded, JsonObject.of("problems", JsonArray.of(edit.toJson())));
+        assertThat(fleet.report().problems())
+                .filteredOn(problem -> problem.subject().equals("web1"))
+                .singleElement()
+                .returns(edit.key(), Problem::key);
+    }
+
+    @Test
+    void failedReloadReplacesAnEditInsteadOfRecoveringIt() throws Exception {
+        SnapshotBuilder fleet = new SnapshotBuilder("");
+        Problem edit = ReloadProblems.notLoaded("web2", false, Instant.EPOCH, Instant.EPOCH);
+        assertThat(fleet.report().resolutions().apply(edit)).isEqualTo(Resolution.RECOVERED);
+        Problem failed = Problem.warning(ProblemKind.RELOAD_FAILED, "web2", "web2 could not reload", "Correct it");
+        fleet.node(
+                "web2", Duration.ZERO, fleet.configuration, JsonObject.of("problems", JsonArray.of(failed.toJson())));
+        assertThat(fleet.report().resolutions().apply(edit)).isEqualTo(Resolution.REPLACED);
     }
 
     @Test
