@@ -101,13 +101,16 @@ final class RefusedMessageIT {
     @Tag("slow")
     void deadMailboxesOnASlowServerRepeatNoMail() throws Exception {
         try (SmtpServer server = mailServer()) {
-            server.delayRefusals(Duration.ofMillis(4_500));
-            List.of("a@h", "b@h", "c@h", "d@h").forEach(to -> server.replyTo(to, "550 5.1.1 user unknown"));
+            // Together, the refusals exceed a delivery's 15 s. Each alone is far below the 5 s of a single recipient.
+            server.delayRefusals(Duration.ofMillis(2_250));
+            List<String> dead = List.of("a@h", "b@h", "c@h", "d@h", "e@h", "f@h", "g@h", "h@h");
+            dead.forEach(to -> server.replyTo(to, "550 5.1.1 user unknown"));
 
-            Optional<String> rejected =
-                    mail(server, "a@h, b@h, c@h, d@h, ops@h").send(FAILURES).await(1, TimeUnit.MINUTES);
+            Optional<String> rejected = mail(server, String.join(", ", dead) + ", ops@h")
+                    .send(FAILURES)
+                    .await(1, TimeUnit.MINUTES);
 
-            assertThat(rejected).get().asString().contains("a@h (", "d@h (", "user unknown");
+            assertThat(rejected).get().asString().contains("a@h (", "d@h (", "h@h (", "user unknown");
             assertThat(server.deliveries()).singleElement().asString().startsWith("ops@h");
         }
     }
