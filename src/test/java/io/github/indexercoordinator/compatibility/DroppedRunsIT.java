@@ -10,11 +10,8 @@ import io.github.indexercoordinator.lock.Ledger;
 import io.github.indexercoordinator.lock.LockOperations;
 import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.OutageMarks;
-import io.github.indexercoordinator.testing.FaultProxy;
-import io.github.indexercoordinator.testing.MariadbProcess;
 import io.github.indexercoordinator.testing.NotificationSink;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,18 +42,17 @@ final class DroppedRunsIT {
     @AutoClose("shutdownNow")
     private final ExecutorService clients = Executors.newFixedThreadPool(100);
 
-    private final List<FaultProxy> links = new ArrayList<>();
+    @AutoClose
+    private final StoreLinks links = new StoreLinks();
+
     private final List<JarNode> nodes = new ArrayList<>();
 
     @TempDir
     private Path folder;
 
     @AfterEach
-    void stopEverything() throws IOException {
+    void stopNodes() {
         nodes.forEach(JarNode::stop);
-        for (FaultProxy link : links) {
-            link.close();
-        }
     }
 
     @ParameterizedTest
@@ -64,7 +60,7 @@ final class DroppedRunsIT {
     void thousandDroppedRunsSurviveACrash(Setup setup) throws Exception {
         List<String> jobs = IntStream.range(0, 1000).mapToObj(i -> "job" + i).toList();
         LockOperations locks = connect(setup);
-        JarNode node = start("web1", Release.CURRENT_JAR, throughLinks(setup) + define(jobs));
+        JarNode node = start("web1", Release.CURRENT_JAR, links.yaml(stores, setup) + define(jobs));
 
         dropTriggers(node, jobs);
         pollSlowly("every store has every miss", () -> areStored(locks, jobs));
@@ -81,7 +77,7 @@ final class DroppedRunsIT {
     @Test
     void runThatTheLastReleaseDroppedSurvivesItsUpgrade() throws Exception {
         LockOperations locks = connect(Setup.MYSQL);
-        String settings = throughLinks(Setup.MYSQL) + define(List.of("a"));
+        String settings = links.yaml(stores, Setup.MYSQL) + define(List.of("a"));
         JarNode old = start("web1", Release.LAST.jar(), settings);
         start("web2", Release.CURRENT_JAR, settings);
 
@@ -123,23 +119,6 @@ final class DroppedRunsIT {
         return stores.connect(stores.yaml(setup)).stores().operations();
     }
 
-    private String throughLinks(Setup setup) throws Exception {
-        String yaml = stores.yaml(setup);
-        if (setup.hasRedis()) {
-            yaml = throughLink(yaml, stores.redisServer().port());
-        }
-        if (setup.hasMysql()) {
-            yaml = throughLink(yaml, MariadbProcess.shared().port());
-        }
-        return yaml;
-    }
-
-    private String throughLink(String yaml, int port) throws IOException {
-        FaultProxy link = new FaultProxy("127.0.0.1", port);
-        links.add(link);
-        return yaml.replace(":" + port, ":" + link.port());
-    }
-
     private static String define(List<String> jobs) {
         return "defaults: { directory: ., command: ['true'], onInterrupt: repeat }\n"
                 + "indexers: { %s: {} }\n".formatted(String.join(": {}, ", jobs));
@@ -154,10 +133,7 @@ final class DroppedRunsIT {
     }
 
     private void dropTriggers(JarNode node, List<String> jobs) throws Exception {
-        for (FaultProxy link : links) {
-            link.refuse(true);
-            link.reset();
-        }
+        links.cut(Setup.BOTH);
         List<Callable<Integer>> requests = jobs.stream()
                 .<Callable<Integer>>map(job ->
                         () -> node.http("POST", "/api/triggers/" + job, "").statusCode())
@@ -165,7 +141,7 @@ final class DroppedRunsIT {
         for (var status : clients.invokeAll(requests)) {
             assertThat(status.get()).isEqualTo(503);
         }
-        links.forEach(link -> link.refuse(false));
+        links.restore();
     }
 
     private static boolean areStored(LockOperations locks, List<String> jobs) {

@@ -165,6 +165,13 @@ public enum MagentoScenario {
         shop.change(PRODUCT_RULES, 8);
         php.updateViews();
     }),
+    TOO_MANY_UNCONFIRMED_PRODUCTS(MagentoShop.AVAILABILITY, (php, shop) -> {
+        addRuleOnTheStock(shop);
+        php.updateViews();
+        shop.reserveUnnoticed();
+        php.updateViews("--views-only");
+        php.updateViews();
+    }),
     SKIPPED_REPAIRS(MagentoShop.STOREFRONT, (php, shop) -> {
         shop.set("fault-caller", "always-throw");
         for (String method : List.of("SalableAgain::watch", "ViewRepairs::repairDeleted")) {

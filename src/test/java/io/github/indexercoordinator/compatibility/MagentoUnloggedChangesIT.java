@@ -7,6 +7,7 @@ import static io.github.indexercoordinator.compatibility.MagentoScenario.OPEN_IM
 import static io.github.indexercoordinator.compatibility.MagentoScenario.SKIPPED_REPAIRS;
 import static io.github.indexercoordinator.compatibility.MagentoScenario.SKIPPED_STOCK_RULES;
 import static io.github.indexercoordinator.compatibility.MagentoScenario.SOLD_OUT_PRODUCT;
+import static io.github.indexercoordinator.compatibility.MagentoScenario.TOO_MANY_UNCONFIRMED_PRODUCTS;
 import static io.github.indexercoordinator.compatibility.MagentoScenario.UNCONFIRMED_PRODUCT;
 import static io.github.indexercoordinator.compatibility.MagentoScenario.UNSALABLE_PRODUCT;
 import static io.github.indexercoordinator.compatibility.MagentoScripts.PRICE;
@@ -59,6 +60,22 @@ final class MagentoUnloggedChangesIT {
         assertThat(unsalable(php)).anyMatch(row -> row.contains("unconfirmed"));
 
         assertRestoresProduct(php);
+    }
+
+    @ParameterizedTest
+    @Handover.Of(TOO_MANY_UNCONFIRMED_PRODUCTS)
+    void productThatIsReleasedAfterAnOverflowRegainsItsRules(Handover handover, @TempDir Path root) throws Exception {
+        MagentoScripts php = handover.takeOver(root);
+        assertThat(php.flags()).contains("unconfirmed_overflow_1");
+        php.shop().database().execute("""
+                DELETE FROM m2_unavailable WHERE product_id > 5500;
+                DELETE FROM m2_inventory_reservation WHERE sku > 5500""");
+        php.shop().set("trace", "");
+
+        php.updateViews();
+        php.updateViews();
+
+        assertThat(php.shop().trace()).contains("index catalogrule_product 5501", "index catalogrule_product 6100");
     }
 
     @ParameterizedTest

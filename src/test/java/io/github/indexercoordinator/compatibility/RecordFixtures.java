@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * Records the fixtures of {@link Release#LAST} in {@code src/test/releases}, from real nodes of its own build. Run it
+ * Records the fixtures of {@link Release#NEWEST} in {@code src/test/releases}, from real nodes of its own build. Run it
  * once for each release, with {@code scripts/run-tool io.github.indexercoordinator.compatibility.RecordFixtures}.
  */
 public final class RecordFixtures {
     private RecordFixtures() {}
 
     public static void main(String[] arguments) throws Exception {
-        Release release = Release.LAST;
+        Release release = Release.NEWEST;
         if (Files.exists(release.fixture(""))) {
             throw new IllegalStateException(release.fixture("") + " exists, and a recording is never replaced");
         }
@@ -26,6 +26,7 @@ public final class RecordFixtures {
             recordPolicies(release, setup);
             recordOperations(release, setup);
         }
+        recordResults(release);
         CrashScenario.record(release);
         MagentoFlags.record(release);
         // The shared MariaDB stops in a shutdown hook.
@@ -82,6 +83,18 @@ public final class RecordFixtures {
             OperationsScenario.play(node);
             StoredData.record(release, OperationsScenario.FIXTURES, stores, setup);
             StoredData.recordRuns(release, node, setup);
+        }
+    }
+
+    private static void recordResults(Release release) throws Exception {
+        try (Site site = new Site("fixtures");
+                TestStores stores = new TestStores();
+                StoreLinks links = new StoreLinks();
+                JarNode node =
+                        new JarNode("web1", site.folder(), links.yaml(stores, Setup.BOTH) + ResultsScenario.SETTINGS)) {
+            node.start(release.jar());
+            ResultsScenario.play(node, stores, links);
+            StoredData.record(release, ResultsScenario.FIXTURES, stores, Setup.BOTH);
         }
     }
 

@@ -9,7 +9,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** An earlier release. The first two call themselves 0.1.0, so they are named after the format of their stored data. */
+/** A recorded release. The first two call themselves 0.1.0, so they are named after the format of their stored data. */
 enum Release {
     FORMAT_1("54bbb14"),
     FORMAT_2("51e1fd7"),
@@ -23,10 +23,16 @@ enum Release {
     V0_9("cd60c2c9"),
     V1_0("ac0e0866"),
     V1_1("9f80b0a9"),
-    V1_2("558bfb43");
+    V1_2("558bfb43"),
+    V2_0("fbe2e3a3");
 
-    /** The only release whose programs the tests run. The others are tested from their recordings. */
+    /**
+     * The release before the POM's version. It is the only one whose programs the tests run. The others are tested from
+     * their recordings.
+     */
     static final Release LAST = V1_2;
+
+    static final Release NEWEST = values()[values().length - 1];
 
     static final Path CURRENT_JAR = Path.of("target/indexer-coordinator.jar").toAbsolutePath();
 
@@ -55,8 +61,8 @@ enum Release {
 
     /** The release's built source tree, cached in {@code $RELEASE_CACHE} or {@code target/releases}. */
     Path tree() throws Exception {
-        if (this != LAST) {
-            throw new IllegalStateException(this + " is not the last release; test it from its recording");
+        if (compareTo(LAST) < 0) {
+            throw new IllegalStateException(this + " is older than the last release; test it from its recording");
         }
         Path cache = Path.of(System.getenv().getOrDefault("RELEASE_CACHE", "target/releases"));
         return CachedDirectory.get(cache.resolve(commit), tree -> {

@@ -23,6 +23,7 @@ final class ReleasedConfigurationTest {
                     case FORMAT_2 -> "2625b8fa";
                     case V0_2 -> "b273eae6";
                     case V0_3, V0_4, V0_5, V0_6, V0_7, V0_8, V0_9, V1_0, V1_1, V1_2 -> "d373a4ec";
+                    case V2_0 -> "e9769c54";
                 };
         assertThat(TestStores.configuration(release.read("coordinator.yaml")).hash())
                 .isEqualTo(hash);

@@ -5,6 +5,7 @@ import io.github.indexercoordinator.testing.MysqlProbe;
 import io.github.indexercoordinator.testing.RedisProbe;
 import io.vertx.core.json.JsonArray;
 import io.vertx.redis.client.Response;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -120,6 +121,12 @@ final class StoredData {
                     entry.get(1).forEach(word -> command.add(word.toString()));
                     commands.add(command);
                 }
+            } else if (type.equals("zset")) {
+                for (String member : redis.list("ZRANGE", key, "0", "-1")) {
+                    commands.add(JsonArray.of("ZADD", key, score(redis, key, member), member));
+                }
+            } else if (!type.equals("none")) {
+                throw new IllegalStateException("cannot record " + key + ", which is a " + type);
             }
             String ttl = redis.command("PTTL", key);
             if (!ttl.startsWith("-")) {
@@ -127,6 +134,13 @@ final class StoredData {
             }
         }
         return String.join("\n", commands.stream().map(JsonArray::encode).toList()) + "\n";
+    }
+
+    /** Formats a score without an exponent, so that it is recognized as a timestamp. */
+    private static String score(RedisProbe redis, String key, String member) throws Exception {
+        return new BigDecimal(redis.command("ZSCORE", key, member))
+                .stripTrailingZeros()
+                .toPlainString();
     }
 
     private static String dump(MysqlProbe mysql) throws Exception {

@@ -42,7 +42,9 @@ final class StoredOperationsIT {
         "V1_1, REDIS",
         "V1_1, MYSQL",
         "V1_2, REDIS",
-        "V1_2, MYSQL"
+        "V1_2, MYSQL",
+        "V2_0, REDIS",
+        "V2_0, MYSQL"
     })
     void deploymentsSilencesAndRunsOnDiskSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
             throws Exception {

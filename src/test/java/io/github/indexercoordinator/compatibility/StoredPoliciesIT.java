@@ -33,7 +33,9 @@ final class StoredPoliciesIT {
         "V1_0, BOTH",
         "V1_1, BOTH",
         "V1_2, MYSQL",
-        "V1_2, BOTH"
+        "V1_2, BOTH",
+        "V2_0, MYSQL",
+        "V2_0, BOTH"
     })
     void pendingWorkAndOpenProblemsSurviveTheUpgrade(Release release, Setup setup, @TempDir Path folder)
             throws Exception {

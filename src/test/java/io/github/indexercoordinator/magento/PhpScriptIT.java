@@ -38,7 +38,8 @@ final class PhpScriptIT extends PhpScriptFixture {
             "cd60c2c9",
             "ac0e0866",
             "9f80b0a9",
-            "558bfb43");
+            "558bfb43",
+            "fbe2e3a3");
 
     @Test
     void magentosOwnJobRunsInTheEnvironmentOfCron() throws Exception {

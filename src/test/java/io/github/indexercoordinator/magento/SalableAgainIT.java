@@ -793,14 +793,7 @@ final class SalableAgainIT extends PhpScriptFixture {
     /** Has the rule view update 1,100 reserved products that the stock index still lists as salable. */
     private void reserveTooManyUnnoticed() throws Exception {
         addRule(true, STOCK_CONDITION);
-        sql("""
-                INSERT INTO m2_catalog_product_entity (entity_id, sku, price) SELECT seq, seq, 1 FROM seq_5001_to_6100;
-                INSERT INTO m2_cataloginventory_stock_status (product_id, stock_status, source_status)
-                SELECT seq, 1, 1 FROM seq_5001_to_6100;
-                INSERT INTO m2_inventory_reservation SELECT 1, seq, -5 FROM seq_5001_to_6100;
-                INSERT INTO m2_unavailable SELECT 1, seq FROM seq_5001_to_6100;
-                INSERT INTO m2_catalogrule_product_cl (entity_id) SELECT seq FROM seq_5001_to_6100""");
-        shop.set("availability", "");
+        shop.reserveUnnoticed();
         watchRun();
     }
 

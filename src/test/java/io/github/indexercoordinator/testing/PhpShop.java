@@ -90,6 +90,18 @@ public record PhpShop(StandInShop database, Path root) {
         setSalable(stock, product, false);
     }
 
+    /** Reserves the new products 5001 to 6100, which the stock index still lists as salable, and queues their rules. */
+    public void reserveUnnoticed() throws Exception {
+        database.execute("""
+                INSERT INTO m2_catalog_product_entity (entity_id, sku, price) SELECT seq, seq, 1 FROM seq_5001_to_6100;
+                INSERT INTO m2_cataloginventory_stock_status (product_id, stock_status, source_status)
+                SELECT seq, 1, 1 FROM seq_5001_to_6100;
+                INSERT INTO m2_inventory_reservation SELECT 1, seq, -5 FROM seq_5001_to_6100;
+                INSERT INTO m2_unavailable SELECT 1, seq FROM seq_5001_to_6100;
+                INSERT INTO m2_catalogrule_product_cl (entity_id) SELECT seq FROM seq_5001_to_6100""");
+        set("availability", "");
+    }
+
     /** Undoes {@link #reserve}. */
     public void cancel(int stock, int product) throws Exception {
         database.execute("INSERT INTO m2_inventory_reservation VALUES (%d, 'sku-%d', 5)".formatted(stock, product));

@@ -127,6 +127,8 @@ public final class StandInShop {
 
     @CanIgnoreReturnValue
     private String client(String use, String sql) throws Exception {
+        // Linux limits an argument to 128 kB, which a recorded shop can exceed.
+        Path input = Files.writeString(Files.createTempFile("sql", ".sql"), sql);
         Path output = Files.createTempFile("sql", ".txt");
         Path errors = Files.createTempFile("sql", ".err");
         Process client = new ProcessBuilder(
@@ -138,8 +140,8 @@ public final class StandInShop {
                         "--host=127.0.0.1",
                         "--port=" + server.port(),
                         "--user=" + server.user(),
-                        "--execute=" + sql,
                         use)
+                .redirectInput(input.toFile())
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile())
                 .start();
@@ -150,6 +152,7 @@ public final class StandInShop {
             return Files.readString(output);
         } finally {
             client.destroyForcibly();
+            Files.delete(input);
             Files.delete(output);
             Files.delete(errors);
         }
