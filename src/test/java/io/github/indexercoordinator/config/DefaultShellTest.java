@@ -67,6 +67,11 @@ final class DefaultShellTest {
                 "if ready; set; then dump; fi",
                 "if list | grep -q ok; then dump; fi",
                 "ps ax | grep -v grep | grep -q worker || start",
+                "ps ax | grep -v grep | grep -c worker || (cd /srv && start)",
+                "diff a b | grep '^>' && alert || true",
+                "status | head -1 | grep running || start",
+                "status | grep -m1 Yes || alert",
+                "if ! pgrep -a php | grep worker; then start; fi",
                 "bin/magento cron:run 2>&1 | grep -v \"Ran jobs by schedule\" >> log",
                 "dump | grep -q ok",
                 "dump | grep WARNING",
@@ -99,6 +104,9 @@ final class DefaultShellTest {
                 "if done_today; then :; elif dump | gzip; then upload; fi",
                 "until dump | gzip; do sleep 1; done",
                 "(dump | gzip) || alert",
+                "ps ax | grep -q worker || start | logger",
+                "diff a b | grep x && alert | logger || exit 1",
+                "list | head -1 || create",
                 "dump | gzip || { alert; exit 1; }",
                 "dump | gzip || exit 1; upload"
             })

@@ -24,6 +24,7 @@ public record CommandWarnings(
 
     static final String GUIDE = " (see docs/reference/crontab-lines.md)";
 
+    private static final Pattern INVERTED = Pattern.compile("-[a-zA-Z]*v[a-zA-Z]*|--invert-match");
     private static final String HANDLE_GREP = "; remove grep if it only shortens the log, or else write"
             + " { grep … || test $? = 1; } with shell: bash. successCodes: [0, 1] would hide failures";
 
@@ -167,6 +168,11 @@ public record CommandWarnings(
     /** Whether the command is a quiet grep, whose purpose is to decide the exit code and not to filter output. */
     static boolean isQuietGrep(List<String> words) {
         return isGrep(words) && first(words, QUIET).isPresent();
+    }
+
+    /** Whether the command is a grep that fails without a match, so that a handler after it tests for that match. */
+    static boolean isSelectingGrep(List<String> words) {
+        return isQuietGrep(words) || (isGrep(words) && words.stream().noneMatch(INVERTED.asMatchPredicate()));
     }
 
     private static boolean isGrep(List<String> words) {

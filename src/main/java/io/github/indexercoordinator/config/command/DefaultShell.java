@@ -29,7 +29,7 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
 
     private static Optional<String> obstacle(String line) {
         if (!isChainOfPipelines(line)) {
-            return Optional.of("a later command can hide a failure, so the run would succeed");
+            return Optional.of("a pipe or a later command can hide a failure, so the run would succeed");
         }
         return BashDifferences.in(line)
                 .map(construct -> "the last command of a pipe can hide a failure, but Bash reads the line differently ("
@@ -38,7 +38,8 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
 
     /**
      * Whether the line is one pipeline, or several that are joined by {@code &&} and {@code ||}, so that {@code -e} has
-     * no step to skip. Unless {@code ||} joins them, they may have groups that hold one statement.
+     * no step to skip. Unless {@code ||} joins them, they may have groups that hold one statement, and filters with
+     * which {@code pipefail} would choose a different branch.
      */
     public static boolean isChainOfPipelines(String line) {
         List<Token> tokens = ShellScanner.scan(line).stream()
@@ -70,6 +71,14 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
                 startsCommand = token.kind() == Kind.OPERATOR;
             }
         }
-        return !readsScript && !(hasGroup && hasAlternative);
+        if (hasAlternative && (hasGroup || ShellLine.commands(line).stream().anyMatch(DefaultShell::selectsLines))) {
+            return false;
+        }
+        return !readsScript;
+    }
+
+    private static boolean selectsLines(List<String> words) {
+        return CommandWarnings.isSelectingGrep(words)
+                || words.stream().limit(1).anyMatch(program -> program.matches("(.*/)?head"));
     }
 }

@@ -178,20 +178,21 @@ final class HiddenFailures {
     private Risk pipeline() {
         int known = hiddenFromHandlers.size();
         boolean isNegated = skip("!");
-        boolean endsInQuietGrep = false;
+        boolean testsForMatch = false;
         Risk risk = command();
         while (skip("|", "|&")) {
             int start = at;
             Risk next = command();
-            endsInQuietGrep = CommandWarnings.isQuietGrep(wordsFrom(start));
-            if (risk != Risk.NONE && !pipefail && !endsInQuietGrep) {
+            testsForMatch = CommandWarnings.isSelectingGrep(wordsFrom(start));
+            if (risk != Risk.NONE && !pipefail && !CommandWarnings.isQuietGrep(wordsFrom(start))) {
                 found.add(Cause.PIPE);
                 hiddenFromHandlers.add(Cause.PIPE);
             }
             risk = worse(risk, next) == Risk.NONE ? Risk.NONE : ofFailure();
         }
-        // With pipefail, the early exit of grep -q could fail the pipeline, and start its handler despite a match.
-        if (endsInQuietGrep || isResultIgnored()) {
+        // With pipefail, a normal exit code of diff, or the early exit of grep -q, would start the handler despite a
+        // match.
+        if (testsForMatch || isResultIgnored()) {
             hiddenFromHandlers.subList(known, hiddenFromHandlers.size()).clear();
         }
         return isNegated ? Risk.NONE : risk;
