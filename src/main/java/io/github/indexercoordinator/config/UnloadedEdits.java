@@ -43,12 +43,10 @@ public final class UnloadedEdits {
 
     /**
      * Returns since when the files have differed, and starts a check in the background if one is due. Does not block.
-     * Empty if the last reload has read the files without applying them, because {@link ReloadStatus} reports that.
+     * Empty if the last reload has failed, because {@link ReloadStatus} reports that.
      */
     public synchronized Optional<Instant> poll() {
-        ReloadStatus reload = live.reloadStatus();
-        boolean isReported =
-                !reload.errors().isEmpty() || reload.restartRequired().contains(Schema.MAGENTO_ROOT.path());
+        boolean isReported = !live.reloadStatus().errors().isEmpty();
         if (isReported || live.current().file().equals(CodeSettings.NO_FILE)) {
             return Optional.empty();
         }

@@ -93,7 +93,7 @@ final class UnloadedEditsTest {
         live.report(new ReloadStatus(now, List.of("invalid"), List.of()));
         assertThat(edits.poll()).isEmpty();
         live.report(new ReloadStatus(now, List.of(), List.of("magento.root")));
-        assertThat(edits.poll()).isEmpty();
+        assertThat(edits.poll()).as("after a reload that has applied nothing").isPresent();
         // That reload has replaced the loaded files, so a difference comes from a later edit.
         live.report(new ReloadStatus(now, List.of(), List.of("namespace")));
         assertThat(edits.poll()).isPresent();

@@ -48,7 +48,8 @@ public final class ReloadProblems {
      * the health rules find for this node, so only one of them is listed.
      */
     public static Problem notLoaded(String node, boolean embedded, Instant since, Instant now) {
-        String remedy = "To reload, on " + node + ": " + ServiceAdvice.of("reload");
+        String remedy =
+                "To reload, on " + node + ": " + ServiceAdvice.of("reload") + ". A new magento.root needs a restart";
         if (embedded) {
             remedy = "Restart the application on " + node;
         }
