@@ -230,13 +230,26 @@ public final class FleetHistory implements History {
     /** All events of one run, from any source that has them. */
     public Future<Page> run(String job, String runId) {
         Query query = Query.ofRun(job, runId);
-        return read(query)
+        // The record has only a summary, so the disks of other nodes come first.
+        return read(query, Instant.EPOCH)
                 .compose(page -> page.events().isEmpty() && relay.isPresent()
-                        ? add(query, page, relay.get().read(query))
+                        ? add(query, page, locateInRecord(job, runId).compose(relay.get()::events))
                         : Future.succeededFuture(page))
+                .compose(page -> addRunFromRecord(query, page))
                 .compose(page -> has(page, "lock-won") && has(page, "released")
                         ? Future.succeededFuture(page)
                         : add(query, page, ledgers.read(query)));
+    }
+
+    /** Names the run's node if the record has it. That node also responds if the run has expired on its disk. */
+    private Future<RunReference> locateInRecord(String job, String runId) {
+        Query query = Query.ofRun(job, runId);
+        RunReference run = RunReference.of(job, runId);
+        return record(query)
+                .map(record -> Page.ofMatching(query, record.results()).published().stream()
+                        .findFirst()
+                        .map(event -> run.on(event.node()))
+                        .orElse(run));
     }
 
     /**

@@ -30,6 +30,11 @@ public interface History {
     /** The newest events that match. */
     Future<Page> read(Query query);
 
+    /** One run's events. A source that asks other nodes responds sooner if the reference names the node. */
+    default Future<Page> events(RunReference run) {
+        return read(Query.ofRun(run.job(), run.id()));
+    }
+
     /** The record of the query's job, which only Redis keeps. It may omit the runs that the query does not ask for. */
     default Future<JobRecord> record(Query query) {
         return Future.succeededFuture(JobRecord.NONE);

@@ -50,7 +50,12 @@ public record OutputRelay(Vertx vertx, List<RedisLink> servers, EventNames names
         if (query.indexer().isEmpty() || query.runId().isEmpty()) {
             return Future.succeededFuture(Page.of(query, List.of(), Optional.empty()));
         }
-        RunReference run = RunReference.of(query.indexer().get(), query.runId().get());
+        return events(RunReference.of(query.indexer().get(), query.runId().get()));
+    }
+
+    @Override
+    public Future<Page> events(RunReference run) {
+        Query query = Query.ofRun(run.job(), run.id());
         return request(run, JsonObject.of(EVENTS, run.id()))
                 .map(response -> response.getJsonArray("events").stream()
                         .map(JsonObject.class::cast)
