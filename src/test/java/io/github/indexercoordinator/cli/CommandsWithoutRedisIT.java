@@ -62,7 +62,8 @@ final class CommandsWithoutRedisIT {
             assertThat(web1.run("trigger price --id=remote " + onWeb2).exitCode())
                     .isZero();
             CommandResult runs = web1.run("runs price");
-            assertThat(runs.out()).containsPattern("web2 .* running\n.*web1 .* failed: error in local");
+            assertThat(runs.out())
+                    .containsPattern("web2 .* running \\(triggered by \\S+\\)\n.*web1 .* failed: error in local");
             assertThat(runs.err()).contains("incomplete");
             CommandResult logs = web1.run("logs price");
             assertThat(logs.out()).isEmpty();

@@ -62,7 +62,8 @@ final class MixedFleetIT {
         JarNode old = startNode("web1", Release.LAST.jar());
         JarNode current = startNode("web2", Release.CURRENT_JAR);
 
-        assertThat(old.command("doctor")).containsPattern("web2 .* is running").doesNotContain("minor version");
+        // The upgrade page says to ignore this warning of 1.2.0.
+        assertThat(old.command("doctor")).containsPattern("warning .* web2 .* more than one minor version away");
         assertThat(current.command("doctor"))
                 .containsPattern("web1 .* is running")
                 .doesNotContain("minor version");

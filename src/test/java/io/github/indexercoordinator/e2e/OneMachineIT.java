@@ -46,7 +46,7 @@ final class OneMachineIT extends InstalledFleetSite {
         assertThat(fleet.operate("logs", "feed")).isEqualTo("No run of feed found.\n");
         startLongRun();
 
-        assertThat(fleet.operate("runs")).endsWith("running\n");
+        assertThat(fleet.operate("runs")).containsPattern("running \\(triggered by " + OPERATOR + "\\)\n$");
         assertThat(fleet.operate("logs", "feed")).startsWith("exported\n").contains("Still running");
         assertThat(fleet.operate("cancel", "feed")).isEqualTo("feed: stopping the run on web1\n");
         pollSlowly("the lock is free", () -> !fleet.lock("feed").getBoolean("held"));
