@@ -4,7 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
 /**
- * An event that {@link EventReader} has read.
+ * An event together with its JSON.
  *
  * @param node the node that published it
  * @param json the original, including fields that this version does not know; must not be modified

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.indexer;
 
 import io.github.indexercoordinator.event.CoordinatorEvent;
 import io.github.indexercoordinator.event.EventJson;
+import io.github.indexercoordinator.event.PublishedEvent;
 import io.github.indexercoordinator.event.QueueReason;
 import io.github.indexercoordinator.event.RunOutcome;
 import io.github.indexercoordinator.event.SkipReason;
@@ -203,8 +204,14 @@ public final class RunEvents implements LockTerms.EventFactory {
     }
 
     private LockEvent announcement(LastRun run, CoordinatorEvent event, boolean onlyAfterLockWon) {
+        PublishedEvent published = new PublishedEvent(json.node(), event, json.write(event));
         return new LockEvent(
-                run.ownerToken(), indexer, event.name(), json.write(event).encode(), onlyAfterLockWon);
+                run.ownerToken(),
+                indexer,
+                event.name(),
+                published.json().encode(),
+                onlyAfterLockWon,
+                Optional.of(published));
     }
 
     private static String label(Enum<?> value) {

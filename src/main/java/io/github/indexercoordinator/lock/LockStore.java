@@ -1,5 +1,6 @@
 package io.github.indexercoordinator.lock;
 
+import io.github.indexercoordinator.event.PublishedEvent;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
@@ -251,6 +252,18 @@ public interface LockStore {
      * @param name {@code lock-won}, {@code released} or {@code lock-revoked}
      * @param json the event as subscribers receive it
      * @param onlyAfterLockWon whether to publish it only if this store has published the run's {@code lock-won}
+     * @param forRecord a run's start or end as objects, so that a store need not parse {@code json} for the job's record
      */
-    record LockEvent(String ownerToken, String job, String name, String json, boolean onlyAfterLockWon) {}
+    record LockEvent(
+            String ownerToken,
+            String job,
+            String name,
+            String json,
+            boolean onlyAfterLockWon,
+            Optional<PublishedEvent> forRecord) {
+        /** An event that adds nothing to the job's record. */
+        public LockEvent(String ownerToken, String job, String name, String json, boolean onlyAfterLockWon) {
+            this(ownerToken, job, name, json, onlyAfterLockWon, Optional.empty());
+        }
+    }
 }

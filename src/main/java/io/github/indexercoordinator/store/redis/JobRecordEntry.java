@@ -74,9 +74,7 @@ public record JobRecordEntry(long score, String text) {
     }
 
     /** The entry in the job's results for an event, or {@link #NONE}. */
-    static JobRecordEntry ofResult(JsonObject json) {
-        CoordinatorEvent event =
-                EventReader.read(json).map(PublishedEvent::event).orElse(null);
+    static JobRecordEntry ofResult(CoordinatorEvent event, JsonObject json) {
         if (event instanceof LockWon start && keeps(start.indexerId(), start.run())) {
             return of(start.run().fencingToken(), json, RESULT_FIELDS);
         }

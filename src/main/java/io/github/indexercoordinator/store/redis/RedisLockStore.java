@@ -11,7 +11,6 @@ import io.github.indexercoordinator.store.link.RedisLink;
 import io.github.indexercoordinator.store.link.RedisScript;
 import io.github.indexercoordinator.store.link.ServerRun;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
@@ -147,7 +146,9 @@ public final class RedisLockStore implements LockStore {
             scriptKeys.add(keys.held());
         }
         write.event().ifPresent(event -> {
-            JobRecordEntry result = JobRecordEntry.ofResult(new JsonObject(event.json()));
+            JobRecordEntry result = event.forRecord()
+                    .map(published -> JobRecordEntry.ofResult(published.event(), published.json()))
+                    .orElse(JobRecordEntry.NONE);
             arguments.addAll(List.of(
                     event.name(),
                     event.onlyAfterLockWon() ? "1" : "",

@@ -190,7 +190,7 @@ public final class RedisPublisher implements EventPublisher {
     }
 
     private Future<?> run(String indexer, String token, CoordinatorEvent event, JsonObject text) {
-        JobRecordEntry result = JobRecordEntry.ofResult(text);
+        JobRecordEntry result = JobRecordEntry.ofResult(event, text);
         return redis.run(
                 PUBLISH_RUN,
                 List.of(ledgers.apply(indexer), stream(event, text, names.stream()), names.results(indexer)),

@@ -64,7 +64,7 @@ class RedisPublisherTest {
 
     @Test
     void runEventGoesToItsChannelAndTheHistory() {
-        JobRecordEntry result = JobRecordEntry.ofResult(json.write(SampleEvents.released()));
+        JobRecordEntry result = JobRecordEntry.ofResult(SampleEvents.released(), json.write(SampleEvents.released()));
 
         publisher.publish(SampleEvents.released(), false);
 
