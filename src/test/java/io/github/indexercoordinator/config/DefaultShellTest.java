@@ -40,6 +40,12 @@ final class DefaultShellTest {
                 "false || false | cat",
                 "false | cat || true && false | cat",
                 ". /dev/null || exit 2 && false | cat",
+                "echo a > list && grep -q a list && false | cat && touch uploaded",
+                "(echo a && false) | grep -v b && touch uploaded",
+                "false | { grep x || test $? = 1; } | cat && touch uploaded",
+                "false | (grep x || true) | cat && touch uploaded",
+                "false \"$(ls | head -1)\" | cat && touch uploaded",
+                "cd . && false | head -1",
                 "false | head -1"
             })
     void failureInAPipelineFailsTheRun(String line) throws Exception {
@@ -69,6 +75,10 @@ final class DefaultShellTest {
                 "ps ax | grep -v grep | grep -q worker || start",
                 "ps ax | grep -v grep | grep -c worker || (cd /srv && start)",
                 "diff a b | grep '^>' && alert || true",
+                "systemctl status x | grep dead && restart",
+                "cd /srv && status | head -1 | /bin/grep -q dead && restart",
+                "(diff a b | grep x) && alert",
+                "{ diff a b | grep x; } && alert",
                 "status | head -1 | grep running || start",
                 "status | grep -m1 Yes || alert",
                 "if ! pgrep -a php | grep worker; then start; fi",
@@ -80,6 +90,24 @@ final class DefaultShellTest {
             })
     void otherLineWithoutAHiddenFailureRunsUnderSh(String line) {
         assertThat(load.indexer("a", job(line, "")).command()).isEqualTo(Shell.SH.command(line.replace('⏎', '\n')));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo new | diff /dev/null - | grep '^>' && touch alerted",
+                "seq 1000000 | cat | grep -q 1 && touch alerted"
+            })
+    void matchStartsItsActionAsUnderCron(String line) throws Exception {
+        String yaml = job(line, "");
+
+        Process run = new ProcessBuilder(load.indexer("a", yaml).command())
+                .directory(folder.toFile())
+                .start();
+
+        assertThat(run.waitFor()).isZero();
+        assertThat(folder.resolve("alerted")).exists();
+        assertThat(load.of(yaml).warnings()).isEmpty();
     }
 
     @ParameterizedTest
@@ -107,6 +135,14 @@ final class DefaultShellTest {
                 "ps ax | grep -q worker || start | logger",
                 "diff a b | grep x && alert | logger || exit 1",
                 "list | head -1 || create",
+                "status | grep -q dead && restart | logger",
+                "dump | gzip && diff a b | grep x && alert",
+                "(status | grep -q dead) && restart | logger",
+                "status | { grep dead; } && restart",
+                "list | /usr/bin/head -1 && create",
+                "list | head -1 | load && clean",
+                "report | grep WARNING | send && clean",
+                "state=$(status | grep dead) && restart | logger",
                 "dump | gzip || { alert; exit 1; }",
                 "dump | gzip || exit 1; upload"
             })

@@ -2,6 +2,7 @@ package io.github.indexercoordinator.config.command;
 
 import io.github.indexercoordinator.config.command.ShellScanner.Kind;
 import io.github.indexercoordinator.config.command.ShellScanner.Token;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,8 +39,9 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
 
     /**
      * Whether the line is one pipeline, or several that are joined by {@code &&} and {@code ||}, so that {@code -e} has
-     * no step to skip. Unless {@code ||} joins them, they may have groups that hold one statement, and filters with
-     * which {@code pipefail} would choose a different branch.
+     * no step to skip. Unless {@code ||} joins them, they may have groups that hold one statement. A filter with
+     * which {@code pipefail} would choose a different branch is not allowed in a line with {@code ||}, or in a pipe that
+     * {@code &&} tests.
      */
     public static boolean isChainOfPipelines(String line) {
         List<Token> tokens = ShellScanner.scan(line).stream()
@@ -74,11 +76,42 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
         if (hasAlternative && (hasGroup || ShellLine.commands(line).stream().anyMatch(DefaultShell::selectsLines))) {
             return false;
         }
-        return !readsScript;
+        return !readsScript && stepsBeforeAnd(line, tokens).stream().noneMatch(DefaultShell::resultIsOfFilteredPipe);
     }
 
-    private static boolean selectsLines(List<String> words) {
+    /** The text before each {@code &&}, back to the previous {@code &&} or {@code ||}. */
+    private static List<String> stepsBeforeAnd(String line, List<Token> tokens) {
+        List<String> steps = new ArrayList<>();
+        int start = 0;
+        for (Token token : tokens) {
+            if (token.is("&&")) {
+                steps.add(line.substring(start, token.start()));
+            }
+            if (token.is("&&", "||")) {
+                start = token.end();
+            }
+        }
+        return steps;
+    }
+
+    private static boolean resultIsOfFilteredPipe(String step) {
+        // An assignment has the exit code of its command substitution, which inherits pipefail.
+        boolean isAssignment =
+                ShellLine.commands(step).stream().flatMap(List::stream).allMatch(word -> word.matches("(?s)\\w+=.*"));
+        if (isAssignment) {
+            return ShellLine.scripts(step).stream().anyMatch(DefaultShell::isFilteredPipe);
+        }
+        return isFilteredPipe(step);
+    }
+
+    private static boolean isFilteredPipe(String step) {
+        return ShellScanner.scan(step).stream().anyMatch(token -> token.is("|", "|&"))
+                && ShellLine.commands(step).stream().anyMatch(DefaultShell::selectsLines);
+    }
+
+    private static boolean selectsLines(List<String> command) {
+        List<String> words = command.stream().dropWhile("{"::equals).toList();
         return CommandWarnings.isSelectingGrep(words)
-                || words.stream().limit(1).anyMatch(program -> program.matches("(.*/)?head"));
+                || words.stream().limit(1).map(CommandWarnings::program).anyMatch("head"::equals);
     }
 }

@@ -177,6 +177,7 @@ final class HiddenFailures {
 
     private Risk pipeline() {
         int known = hiddenFromHandlers.size();
+        int knownFound = found.size();
         boolean isNegated = skip("!");
         boolean testsForMatch = false;
         Risk risk = command();
@@ -195,7 +196,19 @@ final class HiddenFailures {
         if (testsForMatch || isResultIgnored()) {
             hiddenFromHandlers.subList(known, hiddenFromHandlers.size()).clear();
         }
+        // For the same reasons, pipefail would skip the command after && despite a match.
+        if (testsForMatch && isFollowedByAnd()) {
+            found.subList(knownFound, found.size()).removeIf(Cause.PIPE::equals);
+        }
         return isNegated ? Risk.NONE : risk;
+    }
+
+    /** Whether {@code &&} follows, either directly or after the end of the enclosing groups. */
+    private boolean isFollowedByAnd() {
+        return tokens.subList(at, tokens.size()).stream()
+                .dropWhile(token -> token.is(")", "}", ";", "\n"))
+                .limit(1)
+                .anyMatch(token -> token.is("&&"));
     }
 
     /** Whether {@code || true} or {@code || :} follows. */

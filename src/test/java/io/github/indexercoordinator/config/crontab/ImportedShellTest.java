@@ -36,6 +36,10 @@ final class ImportedShellTest {
         /bin/sh   ¦ bin/load | gzip%input          ¦ /bin/sh -c                ¦ true
         /bin/bash ¦ bin/dump {a,b} | gzip          ¦ /bin/bash -eo pipefail -c ¦ false
         /bin/bash ¦ bin/on; bin/import; bin/off    ¦ /bin/bash -c              ¦ true
+        /bin/sh   ¦ bin/a | grep x && bin/b        ¦ /bin/sh -c                ¦ false
+        /bin/bash ¦ bin/a | grep x && bin/b        ¦ /bin/bash -c              ¦ false
+        /bin/sh   ¦ bin/a | grep -q x && b | tee   ¦ /bin/sh -c                ¦ true
+        /bin/bash ¦ bin/a | grep -q x && b | tee   ¦ /bin/bash -c              ¦ true
         /bin/zsh  ¦ bin/dump | gzip                ¦ /bin/zsh -c               ¦ true
         """)
     void importFollowsTheRuleOfTheLoader(String shell, String line, String runner, boolean hides, @TempDir Path folder)
