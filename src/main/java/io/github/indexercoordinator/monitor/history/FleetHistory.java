@@ -125,7 +125,7 @@ public final class FleetHistory implements History {
     /** Fails with {@link HistoryUnavailable} if no source responds. */
     @Override
     public Future<Page> read(Query query) {
-        return read(query, Instant.EPOCH).compose(page -> addRunFromRecord(query, page));
+        return read(query, Instant.EPOCH).compose(page -> addRunFromRecord(query, page, () -> record(query)));
     }
 
     /** @param diskSince the disk adds no run from before this time to a page from Redis */
@@ -137,11 +137,11 @@ public final class FleetHistory implements History {
                         : readWithoutRedis(query, redisOutage(pages.cause())));
     }
 
-    private Future<Page> addRunFromRecord(Query query, Page page) {
+    private Future<Page> addRunFromRecord(Query query, Page page, Supplier<Future<JobRecord>> record) {
         if (query.runId().isEmpty() || page.outage().isPresent() || has(page, "released")) {
             return Future.succeededFuture(page);
         }
-        return add(query, page, record(query).map(record -> Page.ofMatching(query, record.results())));
+        return add(query, page, record.get().map(found -> Page.ofMatching(query, found.results())));
     }
 
     /** Never fails. The record is empty if no Redis server responds, or if the query names no job. */
@@ -230,26 +230,30 @@ public final class FleetHistory implements History {
     /** All events of one run, from any source that has them. */
     public Future<Page> run(String job, String runId) {
         Query query = Query.ofRun(job, runId);
-        // The record has only a summary, so the disks of other nodes come first.
         return read(query, Instant.EPOCH)
-                .compose(page -> page.events().isEmpty() && relay.isPresent()
-                        ? add(query, page, locateInRecord(job, runId).compose(relay.get()::events))
-                        : Future.succeededFuture(page))
-                .compose(page -> addRunFromRecord(query, page))
+                .compose(page -> addRunFromRelayAndRecord(RunReference.of(job, runId), query, page))
                 .compose(page -> has(page, "lock-won") && has(page, "released")
                         ? Future.succeededFuture(page)
                         : add(query, page, ledgers.read(query)));
     }
 
+    private Future<Page> addRunFromRelayAndRecord(RunReference run, Query query, Page page) {
+        if (!page.events().isEmpty() || relay.isEmpty()) {
+            return addRunFromRecord(query, page, () -> record(query));
+        }
+        // The record has only a summary, so the disks of other nodes come first.
+        Future<JobRecord> record = record(query);
+        Future<Page> relayed =
+                record.map(found -> locateInRecord(run, query, found)).compose(relay.get()::events);
+        return add(query, page, relayed).compose(extended -> addRunFromRecord(query, extended, () -> record));
+    }
+
     /** Names the run's node if the record has it. That node also responds if the run has expired on its disk. */
-    private Future<RunReference> locateInRecord(String job, String runId) {
-        Query query = Query.ofRun(job, runId);
-        RunReference run = RunReference.of(job, runId);
-        return record(query)
-                .map(record -> Page.ofMatching(query, record.results()).published().stream()
-                        .findFirst()
-                        .map(event -> run.on(event.node()))
-                        .orElse(run));
+    private static RunReference locateInRecord(RunReference run, Query query, JobRecord record) {
+        return Page.ofMatching(query, record.results()).published().stream()
+                .findFirst()
+                .map(event -> run.on(event.node()))
+                .orElse(run);
     }
 
     /**
