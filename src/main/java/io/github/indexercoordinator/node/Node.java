@@ -326,7 +326,7 @@ final class Node implements StoreHealth.Listener {
         if (event instanceof CoordinatorEvent.Skipped) {
             events.publish(event, publishedByStore);
         } else if (publishedByStore) {
-            history.recordExec(event, publishedByStore);
+            history.recordExec(event);
         } else {
             history.losses().observeLoss();
             events.publishInRedis(event);

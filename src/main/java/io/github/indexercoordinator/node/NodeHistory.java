@@ -144,10 +144,10 @@ final class NodeHistory {
      * Receives the events of an {@code exec} on the local socket. Without a shared store, it also records them, because
      * there is no other history.
      */
-    void recordExec(CoordinatorEvent event, boolean publishedByStore) {
+    void recordExec(CoordinatorEvent event) {
         if (!StoreConnections.hasSharedStore(live.current())) {
-            recent.publish(event, publishedByStore);
-            recorder.ifPresent(runs -> runs.publish(event, publishedByStore));
+            recent.publish(event, /* publishedByStore= */ true);
+            recorder.ifPresent(runs -> runs.publish(event, /* publishedByStore= */ true));
         }
     }
 
