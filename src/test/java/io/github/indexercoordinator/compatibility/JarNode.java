@@ -127,6 +127,10 @@ final class JarNode implements AutoCloseable {
         }
     }
 
+    void awaitStores() throws Exception {
+        pollSlowly("all stores are up", () -> !get("/api/locks").encode().contains("\"answers\":false"));
+    }
+
     void awaitDone(String job, String id) throws Exception {
         pollSlowly(
                 "trigger " + id + " has had its run",

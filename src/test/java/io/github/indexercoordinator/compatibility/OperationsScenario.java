@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.compatibility;
 
-import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.ProcessBuilder.Redirect;
@@ -23,7 +22,7 @@ final class OperationsScenario {
     private OperationsScenario() {}
 
     static void play(JarNode node) throws Exception {
-        pollSlowly("all stores are up", () -> !node.get("/api/locks").encode().contains("\"answers\":false"));
+        node.awaitStores();
         for (String id : List.of("first", "second")) {
             node.trigger("feed", id);
             node.awaitDone("feed", id);

@@ -31,7 +31,7 @@ final class PolicyScenario {
     private PolicyScenario() {}
 
     static void play(JarNode node, TestStores stores) throws Exception {
-        pollSlowly("all stores are up", () -> !node.get("/api/locks").encode().contains("\"answers\":false"));
+        node.awaitStores();
         for (String job : List.of("retried", "reported", "once", "upstream")) {
             node.trigger(job, "first");
         }

@@ -23,7 +23,7 @@ final class ResultsScenario {
     private ResultsScenario() {}
 
     static void play(JarNode node, TestStores stores, StoreLinks links) throws Exception {
-        awaitStores(node);
+        node.awaitStores();
         node.command("trigger", "--wait", "--id", "by-hand", "nightly");
         node.command("exec", "--slot=1h", "nightly", "--", "true");
         node.command("pause", "paused", "--for", "1d", "--reason", "stocktaking");
@@ -36,7 +36,7 @@ final class ResultsScenario {
         assertThat(node.http("POST", "/api/triggers/missed", "").statusCode()).isEqualTo(503);
         pollSlowly("the outage is a problem", () -> node.problems().contains("store-down mysql"));
         links.restore();
-        awaitStores(node);
+        node.awaitStores();
         awaitField(stores, "missed", "outageMiss");
         awaitField(stores, "late", "outageExcuse");
         awaitField(stores, "nightly", "slotTry");
@@ -45,10 +45,6 @@ final class ResultsScenario {
         node.trigger("deferred", "without-mysql");
         awaitField(stores, "deferred", "deferred");
         node.kill();
-    }
-
-    private static void awaitStores(JarNode node) throws Exception {
-        pollSlowly("all stores are up", () -> !node.get("/api/locks").encode().contains("\"answers\":false"));
     }
 
     private static void awaitField(TestStores stores, String job, String field) throws Exception {

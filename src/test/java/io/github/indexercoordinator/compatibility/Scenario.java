@@ -1,6 +1,5 @@
 package io.github.indexercoordinator.compatibility;
 
-import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -60,7 +59,7 @@ final class Scenario {
 
     /** Drives the jobs so that, after the node has stopped, each is in the state that it is named after. */
     void play() throws Exception {
-        eventually("all stores are up", () -> !node.get("/api/locks").encode().contains("\"answers\":false"));
+        node.awaitStores();
         for (String id : List.of("first", "second")) {
             request("POST", "/api/triggers/succeeded?decision=true&id=" + id, "");
             node.awaitDone("succeeded", id);
