@@ -34,6 +34,7 @@ final class ConfiguredSecrets {
     static Set<String> of(Configuration configuration) {
         Set<String> secrets = new HashSet<>();
         credentials(configuration).forEach(secret -> secrets.add(secret.value()));
+        configuration.settings().envPhpSecrets().forEach(secret -> secrets.add(secret.value()));
         configuration.redis().uris().forEach(uri -> secrets.add(passwordIn(uri)));
         configuration.mysql().ifPresent(mysql -> secrets.add(passwordIn(mysql.uri())));
         configuration.notifications().targets().forEach(target -> secrets.addAll(of(target)));

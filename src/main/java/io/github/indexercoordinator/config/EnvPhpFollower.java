@@ -95,7 +95,8 @@ public final class EnvPhpFollower {
             return;
         }
         applicationLock = reading.applicationLock();
-        reading.database().ifPresent(this::maskNewPassword);
+        // Magento's commands use a new secret at once, even if the node does not.
+        reading.secrets().forEach(live.redactor()::addCredential);
         // If the node started without a database, a new one is reported only once its password is known, because a
         // restarted node could not use it before then.
         boolean isComparable = imported.found().database().isPresent() || reading.passwordKnown();
@@ -112,14 +113,6 @@ public final class EnvPhpFollower {
                 .ifPresent(prefix ->
                         prefixChanged = !prefix.equals(imported.found().tablePrefix()));
         report();
-    }
-
-    /** Masks a changed password in output, because Magento's commands use it even if the node does not. */
-    private void maskNewPassword(Database database) {
-        Secret original = imported.found().database().map(Database::password).orElse(Secret.NONE);
-        if (!database.password().equals(original)) {
-            live.redactor().addCredential(database.password());
-        }
     }
 
     private List<String> changedKeys(Database current) {

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param reindexes by indexer, all indexers that its {@code indexer:reindex} rebuilds
  * @param views the view id of each declared indexer
  * @param applicationLock how it has set up the application lock
+ * @param secrets the secrets in its {@code env.php}, which are only used for masking
  * @param warnings messages for the operator
  */
 public record Installation(
@@ -29,6 +30,7 @@ public record Installation(
         Map<String, List<String>> reindexes,
         Map<String, String> views,
         ApplicationLock applicationLock,
+        List<Secret> secrets,
         List<Warning> warnings) {
     /** The warning that {@code env.php} names no complete database and {@code mysql.uri} is not set either. */
     public static final String NO_DATABASE =
@@ -91,12 +93,14 @@ public record Installation(
      * @param passwordKnown whether the password of {@code database} could be evaluated
      * @param tablePrefix empty if it is unknown
      * @param applicationLock how the installation has set up the application lock
+     * @param secrets all secrets in {@code env.php}, which are only used for masking
      */
     public record DatabaseReading(
             Optional<Database> database,
             boolean passwordKnown,
             Optional<String> tablePrefix,
-            ApplicationLock applicationLock) {}
+            ApplicationLock applicationLock,
+            List<Secret> secrets) {}
 
     /**
      * A Redis database that the installation uses.

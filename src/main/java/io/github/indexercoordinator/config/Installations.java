@@ -28,8 +28,8 @@ public interface Installations {
     }
 
     /**
-     * Reads only the database and lock settings, without starting Magento. A node calls this once a minute, after an edit of
-     * {@code env.php}, and on a reload. Blocks.
+     * Reads only the database settings, lock settings and secrets, without starting Magento. A node calls this once a
+     * minute, after an edit of {@code env.php}, and on a reload. Blocks.
      *
      * @param root the directory that contains {@code bin/magento}
      * @return the settings that are known now
@@ -41,6 +41,7 @@ public interface Installations {
                 found.database(),
                 /* passwordKnown= */ true,
                 found.database().map(known -> found.tablePrefix()),
-                found.applicationLock());
+                found.applicationLock(),
+                found.secrets());
     }
 }

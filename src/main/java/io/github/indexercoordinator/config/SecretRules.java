@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Recognizes secrets by the name or syntax around them. {@link Redactor} masks what these rules find. */
-final class SecretRules {
+public final class SecretRules {
     private static final Pattern SECRET_WORD =
             Pattern.compile("(?i)pass|pw|secret|token|key|credential|auth|webhook|salt");
     private static final Pattern INNOCENT_WORD =
             Pattern.compile("(?i)^(old)?pwd$|author(?!i[sz])|passive|passenger|(by|com)pass|basalt"
-                    + "|key(word|board|map|space)|(sort|cache|primary|foreign)[_-]?key");
+                    + "|key(word|board|map|space)|(sort|cache|primary|foreign|preload)[_-]?key");
 
     /** Matches the end of a name that describes a secret instead of holding it, such as TOKEN_TTL or passwordFile. */
     private static final Pattern DESCRIPTIVE_SUFFIX = Pattern.compile("(?:[_-]|(?<=[a-z])(?=[A-Z]))"
@@ -120,6 +120,26 @@ final class SecretRules {
             }
         }
         return secrets;
+    }
+
+    /**
+     * The secrets in a value of Magento's {@code env.php}. Only the value's own key counts as its name, because a
+     * section such as {@code oauth} also has harmless values. The items of a list have the list's name.
+     *
+     * @param path the keys that lead to the value, such as {@code queue/amqp/password}
+     */
+    public static List<Secret> inEnvPhp(String path, String value) {
+        String key = path.replaceFirst("/\\d+$", "");
+        String name = key.substring(key.lastIndexOf('/') + 1);
+        // After a key rotation, crypt/key holds all keys, separated by whitespace.
+        Stream<String> parts = key.equals("crypt/key") ? Stream.of(value.split("\\s+")) : Stream.of(value);
+        return parts.flatMap(part -> inVariable(name, part).stream())
+                // The second form is the one in the file itself, inside single quotes.
+                .flatMap(
+                        secret -> Stream.of(secret, secret.replace("\\", "\\\\").replace("'", "\\'")))
+                .distinct()
+                .map(Secret::new)
+                .toList();
     }
 
     static List<String> inCommand(List<String> arguments) {

@@ -175,6 +175,7 @@ public final class MagentoInstallations implements Installations {
                 indexers.reindexes,
                 indexers.views,
                 LockConfiguration.read(root, evaluated, files, variables()),
+                settings.secrets(),
                 // Evaluated last: reading the values above may add warnings, some of them twice.
                 warnings.stream().distinct().toList());
     }

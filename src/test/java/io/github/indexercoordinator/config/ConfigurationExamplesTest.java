@@ -91,6 +91,7 @@ final class ConfigurationExamplesTest {
                 Map.of(),
                 Map.of(),
                 ApplicationLock.ON,
+                List.of(),
                 List.of());
     }
 }

@@ -135,6 +135,7 @@ class JobDependenciesTest {
                         Map.of("price", List.of("price", "search"), "search", List.of("search")),
                         Map.of(),
                         ApplicationLock.ON,
+                        List.of(),
                         List.of()));
     }
 

@@ -44,6 +44,7 @@ final class MagentoConfigurationTest {
                 Map.of("price", List.of("price", "search")),
                 Map.of(),
                 ApplicationLock.ON,
+                List.of(),
                 List.of(Warning.of("mind this")));
     }
 

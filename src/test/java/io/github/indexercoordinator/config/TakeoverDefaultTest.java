@@ -32,6 +32,7 @@ final class TakeoverDefaultTest {
                         Map.of("price", List.of("price")),
                         Map.of(),
                         ApplicationLock.ON,
+                        List.of(),
                         List.of()));
     }
 

@@ -187,6 +187,7 @@ public final class Fleet {
                 Map.of("price", List.of("price")),
                 Map.of(),
                 ApplicationLock.ON,
+                List.of(),
                 List.of());
         return load(
                 name,

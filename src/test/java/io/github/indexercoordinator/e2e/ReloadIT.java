@@ -434,6 +434,7 @@ final class ReloadIT {
                         Map.of(),
                         Map.of(),
                         ApplicationLock.ON,
+                        List.of(),
                         List.of()));
     }
 }

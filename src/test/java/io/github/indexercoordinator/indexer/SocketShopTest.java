@@ -57,6 +57,7 @@ final class SocketShopTest {
                 Map.of("stock", List.of("stock")),
                 Map.of(),
                 ApplicationLock.ON,
+                List.of(),
                 List.of());
     }
 

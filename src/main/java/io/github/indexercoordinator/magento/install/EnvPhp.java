@@ -5,6 +5,7 @@ import io.github.indexercoordinator.config.Installation.Database;
 import io.github.indexercoordinator.config.Installation.DatabaseReading;
 import io.github.indexercoordinator.config.Installation.RedisUse;
 import io.github.indexercoordinator.config.Secret;
+import io.github.indexercoordinator.config.SecretRules;
 import io.github.indexercoordinator.config.Warning;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The settings in {@code app/etc/env.php}, resolved as Magento resolves them. The variables {@code MAGENTO_DC_…}
@@ -114,7 +116,7 @@ public final class EnvPhp {
         boolean passwordKnown =
                 database().filter(found -> found.password().present()).isPresent()
                         || written.text(CONNECTION + "password").equals(Optional.of(""));
-        return new DatabaseReading(database, passwordKnown, knownPrefix(written), applicationLock);
+        return new DatabaseReading(database, passwordKnown, knownPrefix(written), applicationLock, secrets());
     }
 
     private Optional<String> knownPrefix(PhpArray written) {
@@ -183,6 +185,27 @@ public final class EnvPhp {
                 .filter(it -> it.matches("\\d{1,5}"))
                 .map(Integer::parseInt)
                 .orElse(otherwise);
+    }
+
+    /** The secrets among all settings. */
+    public List<Secret> secrets() {
+        return file.values().keySet().stream()
+                .flatMap(path -> candidates(path).flatMap(value -> SecretRules.inEnvPhp(path, value).stream()))
+                .toList();
+    }
+
+    /** A setting's value and the values that it overrides, which a job can still print. */
+    private Stream<String> candidates(String path) {
+        String written = file.text(path).orElse("");
+        String override = environment.getOrDefault(variableOf(path), "");
+        Matcher variable = VARIABLE.matcher(written);
+        if (!variable.matches()) {
+            return Stream.of(override, written);
+        }
+        return Stream.of(
+                override,
+                environment.getOrDefault(variable.group(1), ""),
+                Objects.requireNonNullElse(variable.group(2), ""));
     }
 
     /** The variable that overrides a setting. */

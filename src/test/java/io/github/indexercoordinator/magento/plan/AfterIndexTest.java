@@ -55,6 +55,7 @@ final class AfterIndexTest {
                         "grid", List.of("grid")),
                 Map.of("price", "price_view"),
                 ApplicationLock.ON,
+                List.of(),
                 List.of());
         fleet = new VirtualFleet(
                 folder,
