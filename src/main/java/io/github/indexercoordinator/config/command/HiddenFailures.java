@@ -46,6 +46,7 @@ final class HiddenFailures {
 
     private static final Pattern ASSIGNMENT = Pattern.compile("\\w+=");
     private static final Pattern SUBSTITUTION = Pattern.compile("(\\$\\(|=\"?`)(?!\\(|date\\b|hostname\\b|pwd\\b)");
+    private static final Pattern OUTPUT_TO_FILE = Pattern.compile("[1&]?>[>|]?+\\h*+(?![&(]|/dev/)");
     private static final int MAX_DEPTH = 30;
 
     /** What hides a failure. */
@@ -64,6 +65,7 @@ final class HiddenFailures {
     }
 
     private final List<Token> tokens;
+    private final List<Token> outputFiles;
     private final List<Cause> found = new ArrayList<>();
 
     /** The findings about pipes that still count in a condition or in a statement with {@code ||}. */
@@ -81,7 +83,11 @@ final class HiddenFailures {
 
     private HiddenFailures(String line, int depth) {
         this.depth = depth;
-        tokens = ShellScanner.scan(ShellLine.withQuotedAmpersands(line)).stream()
+        List<Token> all = ShellScanner.scan(ShellLine.withQuotedAmpersands(line));
+        outputFiles = all.stream()
+                .filter(token -> OUTPUT_TO_FILE.matcher(token.text()).lookingAt())
+                .toList();
+        tokens = all.stream()
                 .filter(token -> token.kind() != Kind.COMMENT && token.kind() != Kind.REDIRECTION)
                 .toList();
     }
@@ -184,7 +190,7 @@ final class HiddenFailures {
         while (skip("|", "|&")) {
             int start = at;
             Risk next = command();
-            testsForMatch = CommandWarnings.isSelectingGrep(wordsFrom(start));
+            testsForMatch = CommandWarnings.isSelectingGrep(wordsFrom(start)) && !savesOutput(start);
             if (risk != Risk.NONE && !pipefail && !CommandWarnings.isQuietGrep(wordsFrom(start))) {
                 found.add(Cause.PIPE);
                 hiddenFromHandlers.add(Cause.PIPE);
@@ -201,6 +207,13 @@ final class HiddenFailures {
             found.subList(knownFound, found.size()).removeIf(Cause.PIPE::equals);
         }
         return isNegated ? Risk.NONE : risk;
+    }
+
+    /** Whether the command writes its output to a file, which a failure earlier in the pipe would leave incomplete. */
+    private boolean savesOutput(int start) {
+        int from = tokens.get(start - 1).end();
+        int to = at < tokens.size() ? tokens.get(at).start() : Integer.MAX_VALUE;
+        return outputFiles.stream().anyMatch(file -> file.start() >= from && file.start() < to);
     }
 
     /** Whether {@code &&} follows, either directly or after the end of the enclosing groups. */
