@@ -21,7 +21,9 @@ import java.util.stream.DoubleStream;
 final class PeersPart implements Bench.Part {
     private static final int WARM_UP_SECONDS = 8;
     private static final int ROUNDS = 3;
-    private static final int BASELINE_ROUNDS = 5;
+    /** A round's ratio varies by a third, so a few rounds can show a difference of 10% where there is none. */
+    private static final int BASELINE_ROUNDS = 21;
+
     private static final int ROUND_SECONDS = 3;
     private static final int LATENCY_SAMPLES = 40;
 
