@@ -51,9 +51,7 @@ final class DefaultShellTest {
     void failureInAPipelineFailsTheRun(String line) throws Exception {
         String yaml = job(line, "");
 
-        Process run = new ProcessBuilder(load.indexer("a", yaml).command())
-                .directory(folder.toFile())
-                .start();
+        Process run = start(yaml);
 
         assertThat(run.waitFor()).isEqualTo(1);
         assertThat(folder.resolve("uploaded")).doesNotExist();
@@ -103,9 +101,7 @@ final class DefaultShellTest {
     void matchStartsItsActionAsUnderCron(String line) throws Exception {
         String yaml = job(line, "");
 
-        Process run = new ProcessBuilder(load.indexer("a", yaml).command())
-                .directory(folder.toFile())
-                .start();
+        Process run = start(yaml);
 
         assertThat(run.waitFor()).isZero();
         assertThat(folder.resolve("alerted")).exists();
@@ -238,5 +234,11 @@ final class DefaultShellTest {
     void refusedLineStopsNoClient() throws Exception {
         assertThat(load.asClient(job("on; import ${UNSET}; off", ""), Map.of()).warnings())
                 .hasSize(2);
+    }
+
+    private Process start(String yaml) throws Exception {
+        return new ProcessBuilder(load.indexer("a", yaml).command())
+                .directory(folder.toFile())
+                .start();
     }
 }
