@@ -5,8 +5,9 @@ configure
 override_unit web1 TimeoutStopSec=8s
 start_long_job
 configure 'stop: { wait: 1h }'
+since=$(date +%s)
 unit web1 reload
-eventually mentions 'configuration reloaded' journal web1
+eventually mentions 'configuration reloaded' journal web1 --since="@$since"
 
 unit web1 stop --no-block
 on web1 systemd-run --quiet --on-active=10s --timer-property=AccuracySec=100ms touch /shared/past-timeout
