@@ -46,7 +46,7 @@ final class HiddenFailures {
 
     private static final Pattern ASSIGNMENT = Pattern.compile("\\w+=");
     private static final Pattern SUBSTITUTION = Pattern.compile("(\\$\\(|=\"?`)(?!\\(|date\\b|hostname\\b|pwd\\b)");
-    private static final Pattern OUTPUT_TO_FILE = Pattern.compile("[1&]?>[>|]?+\\h*+(?![&(]|/dev/)");
+    private static final Pattern OUTPUT_TO_FILE = Pattern.compile("[1&]?>[>|]?+\\h*+(?![&(]|/dev/(?!shm/))");
     private static final int MAX_DEPTH = 30;
 
     /** What hides a failure. */
@@ -209,19 +209,25 @@ final class HiddenFailures {
         return isNegated ? Risk.NONE : risk;
     }
 
-    /** Whether the command writes its output to a file, which a failure earlier in the pipe would leave incomplete. */
+    /**
+     * Whether the command, or a group that ends with it, writes its output to a file. A failure earlier in the pipe
+     * would leave that file incomplete.
+     */
     private boolean savesOutput(int start) {
         int from = tokens.get(start - 1).end();
-        int to = at < tokens.size() ? tokens.get(at).start() : Integer.MAX_VALUE;
+        int to = nextAfterGroups().map(Token::start).orElse(Integer.MAX_VALUE);
         return outputFiles.stream().anyMatch(file -> file.start() >= from && file.start() < to);
     }
 
-    /** Whether {@code &&} follows, either directly or after the end of the enclosing groups. */
     private boolean isFollowedByAnd() {
+        return nextAfterGroups().filter(token -> token.is("&&")).isPresent();
+    }
+
+    /** The token that follows, either directly or after the end of the enclosing groups. */
+    private Optional<Token> nextAfterGroups() {
         return tokens.subList(at, tokens.size()).stream()
                 .dropWhile(token -> token.is(")", "}", ";", "\n"))
-                .limit(1)
-                .anyMatch(token -> token.is("&&"));
+                .findFirst();
     }
 
     /** Whether {@code || true} or {@code || :} follows. */
