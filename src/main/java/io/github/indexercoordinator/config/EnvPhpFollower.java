@@ -53,14 +53,9 @@ public final class EnvPhpFollower {
         this.clock = clock;
     }
 
-    /** Creates an instance for a running node. Empty without Magento, or if the configuration turns MySQL off. */
+    /** Creates an instance for a running node. Empty without Magento. */
     public static Optional<EnvPhpFollower> of(LiveConfiguration live, InstantSource clock) {
-        boolean usesMysql = live.current().mysql().isPresent();
-        return live.current()
-                .settings()
-                .importedDatabase()
-                .filter(imported -> usesMysql || imported.supplies(Schema.MYSQL_URI))
-                .map(imported -> new EnvPhpFollower(live, imported, clock));
+        return live.current().settings().importedDatabase().map(imported -> new EnvPhpFollower(live, imported, clock));
     }
 
     public Path file() {
@@ -97,6 +92,9 @@ public final class EnvPhpFollower {
         applicationLock = reading.applicationLock();
         // Magento's commands use a new secret at once, even if the node does not.
         reading.secrets().forEach(live.redactor()::addCredential);
+        if (live.current().mysql().isEmpty() && !imported.supplies(Schema.MYSQL_URI)) {
+            return; // The configuration turns MySQL off.
+        }
         // If the node started without a database, a new one is reported only once its password is known, because a
         // restarted node could not use it before then.
         boolean isComparable = imported.found().database().isPresent() || reading.passwordKnown();

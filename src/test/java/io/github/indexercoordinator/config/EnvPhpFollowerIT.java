@@ -137,8 +137,18 @@ final class EnvPhpFollowerIT {
         node.writeAndCheck(ROTATED);
         node.writeAndCheck(ROTATED.replace("db1", "db2"));
         node.assertUnaffected();
-        assertThat(EnvPhpFollower.of(new LiveConfiguration(load("mysql: { uri: '' }")), InstantSource.system()))
-                .isEmpty();
+    }
+
+    @Test
+    void nodeWithoutMysqlFollowsTheApplicationLockButNotTheDatabase() throws Exception {
+        Running node = start("mysql: { uri: '' }");
+
+        node.writeAndCheck(ROTATED.replace("db1", "db2")
+                .replace("m1_", "m2_")
+                .replace("'cache_types'", "'indexer' => ['use_application_lock' => true], 'cache_types'"));
+
+        assertThat(node.changes()).isEmpty();
+        assertThat(node.follower().hasNewApplicationLock()).isTrue();
     }
 
     @ParameterizedTest

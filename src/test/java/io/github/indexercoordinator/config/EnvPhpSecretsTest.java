@@ -80,26 +80,16 @@ final class EnvPhpSecretsTest {
                 .isEqualTo("*** *** *** ***");
     }
 
-    @Test
-    void editIsMaskedInARunningJobWithoutAReload() throws IOException {
-        LiveConfiguration live = new LiveConfiguration(load(""));
+    @ParameterizedTest
+    @ValueSource(strings = {"", NO_MYSQL})
+    void editIsMaskedInARunningJobWithoutAReload(String yaml) throws IOException {
+        LiveConfiguration live = new LiveConfiguration(load(yaml));
         Redactor ofRun = live.redactor().with(Map.of());
 
         rotateSecrets();
         EnvPhpFollower.of(live, InstantSource.system()).orElseThrow().check();
 
         assertThat(ofRun.redact(ENV_PHP + Files.readString(file))).doesNotContain("Zq");
-    }
-
-    @Test
-    void reloadMasksNewSecretsWithoutMysql() throws Exception {
-        Configuration active = load(NO_MYSQL);
-        Redactor redactor = new Redactor(active, Map.of());
-
-        rotateSecrets();
-        redactor.add(ReloadPlan.of(active, load(NO_MYSQL)).configuration());
-
-        assertThat(redactor.redact(ENV_PHP + Files.readString(file))).doesNotContain("Zq");
     }
 
     @Test
