@@ -44,7 +44,17 @@ final class ResultsScenario {
         links.cut(Setup.MYSQL);
         node.trigger("deferred", "without-mysql");
         awaitField(stores, "deferred", "deferred");
+        awaitEvent(stores, "store-up");
+        awaitEvent(stores, "queued");
         node.kill();
+    }
+
+    private static void awaitEvent(TestStores stores, String event) throws Exception {
+        pollSlowly(
+                event + " is in the history",
+                () -> stores.redis()
+                        .command("XRANGE", "indexer:history", "-", "+")
+                        .contains("\"event\":\"" + event + "\""));
     }
 
     private static void awaitField(TestStores stores, String job, String field) throws Exception {

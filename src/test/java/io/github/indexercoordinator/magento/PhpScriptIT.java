@@ -39,7 +39,7 @@ final class PhpScriptIT extends PhpScriptFixture {
             "ac0e0866",
             "9f80b0a9",
             "558bfb43",
-            "fbe2e3a3");
+            "6717b74f");
 
     @Test
     void magentosOwnJobRunsInTheEnvironmentOfCron() throws Exception {
