@@ -130,6 +130,7 @@ final class StoppedRunSessionsIT {
     private void crashOnceRecorded(String text) throws Exception {
         Path active = folder.resolve("state/indexer-coordinator/active");
         String runId = mysql.query("SELECT RIGHT(owner, 16)" + LOCK);
+        eventually("the node has created " + active, () -> Files.exists(active));
         eventually("the node has recorded " + text, () -> {
             try (Stream<Path> directories = Files.list(active)) {
                 Path file = directories.findFirst().orElse(active).resolve(runId);
