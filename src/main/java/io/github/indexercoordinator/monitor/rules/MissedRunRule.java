@@ -123,6 +123,11 @@ public final class MissedRunRule extends JobRule {
                 || OverdueRule.applies(job, fleet)) {
             return;
         }
+        if (OverdueRule.isLate(job) && fleet.nodes().isEmpty()) {
+            // Without the heartbeats, it is unknown whether the job is listed as overdue instead.
+            findings.unknown(job.name());
+            return;
+        }
 
         boolean canStart =
                 job.lock().remainingPause().isEmpty() && job.lock().holder().isEmpty();

@@ -94,7 +94,7 @@ final class OverdueRule extends JobRule {
      * Whether the job is past its deadline and not running. Only its own run counts, because no other holder of the
      * lock does the job's work.
      */
-    private static boolean isLate(JobStatus job) {
+    static boolean isLate(JobStatus job) {
         return job.due().filter(due -> job.readAt().isAfter(due.overdueAt())).isPresent()
                 && job.lock().currentRun().isEmpty();
     }
