@@ -19,6 +19,7 @@ import io.github.indexercoordinator.monitor.fleet.snapshot.FleetSnapshot;
 import io.github.indexercoordinator.monitor.fleet.snapshot.JobStatus;
 import io.github.indexercoordinator.monitor.fleet.snapshot.SharedLocks;
 import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus;
+import io.github.indexercoordinator.monitor.fleet.snapshot.StoreStatus.Stoppage;
 import io.github.indexercoordinator.monitor.poll.SelfReport.Reach;
 import io.github.indexercoordinator.store.redis.RedisLockStore;
 import io.github.indexercoordinator.time.BootClock;
@@ -155,10 +156,14 @@ final class FleetPoller {
 
     /**
      * Whether to reread the membership in every round. A draining node must notice its successor soon, and another
-     * node's outdated heartbeat would make its short outage look long.
+     * node's outdated heartbeat would make its short outage look long. If a store keeps restarting empty, only the
+     * heartbeat of an older node may show for how long, and the next restart deletes it.
      */
     private boolean awaitsOtherNode() {
         return isDraining()
+                || stores.stores().stream()
+                        .anyMatch(store ->
+                                store.stoppage().filter(Stoppage::repeated).isPresent())
                 || nodes.stream().flatMap(all -> all.reports().stream()).anyMatch(report -> !report.reachesAllStores());
     }
 
