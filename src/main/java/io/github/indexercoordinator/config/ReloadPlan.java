@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The part of a changed configuration that a running node can adopt.
@@ -67,8 +68,10 @@ public record ReloadPlan(Configuration configuration, List<String> restartRequir
         restartRequired.removeIf(path ->
                 active.settings().isLeftToEnvPhp(path) && loaded.settings().isLeftToEnvPhp(path));
         checkLeases(loaded, SlowestStore.of(active.redis(), active.mysql()));
-        EffectiveSettings merged =
-                loaded.settings().withValues(settings, active.settings().importedDatabase());
+        List<Secret> secrets = loaded.settings().envPhpSecrets();
+        Optional<ImportedDatabase> imported =
+                active.settings().importedDatabase().map(kept -> kept.withSecrets(secrets));
+        EffectiveSettings merged = loaded.settings().withValues(settings, imported);
         return new ReloadPlan(merge(active, loaded, merged), restartRequired);
     }
 

@@ -2,7 +2,9 @@ package io.github.indexercoordinator.config.command;
 
 import io.github.indexercoordinator.config.command.ShellScanner.Kind;
 import io.github.indexercoordinator.config.command.ShellScanner.Token;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,7 +49,7 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
         List<Token> tokens = ShellScanner.scan(line).stream()
                 .filter(token -> token.kind() != Kind.COMMENT)
                 .toList();
-        int groups = 0;
+        Deque<Integer> groupStarts = new ArrayDeque<>();
         boolean startsCommand = true;
         boolean hasEnded = false;
         boolean readsScript = false;
@@ -57,19 +59,23 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
             if (token.is(";", "\n")) {
                 hasEnded |= !startsCommand;
             } else if (token.is(")") || (token.is("}") && hasEnded)) {
-                groups--;
+                groupStarts.poll();
                 hasEnded = false;
             } else if (hasEnded || token.is("&", ";;")) {
                 return false;
             } else if (token.is("(") || (token.is("{") && startsCommand)) {
-                groups++;
+                groupStarts.push(token.end());
                 hasGroup = true;
             } else if (startsCommand && token.is("!", "if", "for", "while", "until", "case")) {
+                return false;
+            } else if (token.is("||")
+                    && !groupStarts.isEmpty()
+                    && isFilteredPipe(line.substring(groupStarts.element(), token.start()))) {
                 return false;
             } else {
                 // -e applies to the steps of a script that . reads, except to the left of && or ||.
                 readsScript = !token.is("&&", "||") && (readsScript || (startsCommand && token.is(".", "source")));
-                hasAlternative |= token.is("||") && groups == 0;
+                hasAlternative |= token.is("||") && groupStarts.isEmpty();
                 startsCommand = token.kind() == Kind.OPERATOR;
             }
         }
