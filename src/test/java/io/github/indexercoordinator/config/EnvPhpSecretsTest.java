@@ -92,6 +92,19 @@ final class EnvPhpSecretsTest {
         assertThat(ofRun.redact(ENV_PHP + Files.readString(file))).doesNotContain("Zq");
     }
 
+    /** The watcher ignores computed values if PHP raises a warning, but a reload does not. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", NO_MYSQL})
+    void reloadMasksNewSecretsWithoutTheWatcher(String yaml) throws Exception {
+        Configuration active = load(yaml);
+        Redactor redactor = new Redactor(active, Map.of());
+
+        rotateSecrets();
+        redactor.add(ReloadPlan.of(active, load(yaml)).configuration());
+
+        assertThat(redactor.redact(ENV_PHP + Files.readString(file))).doesNotContain("Zq");
+    }
+
     @Test
     void secretsAffectNeitherTheHashNorWhatIsShown() throws Exception {
         Configuration configuration = load("");
