@@ -2,6 +2,7 @@ package io.github.indexercoordinator.compatibility;
 
 import static io.github.indexercoordinator.testing.Eventually.answer;
 import static io.github.indexercoordinator.testing.Eventually.pollSlowly;
+import static io.github.indexercoordinator.testing.Eventually.retryUntilSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -66,6 +67,8 @@ final class DroppedRunsIT {
         pollSlowly("every store has every miss", () -> areStored(locks, jobs));
         node.kill();
         node.start(Release.CURRENT_JAR);
+        // A request waits for the node's first report, which can outlast the HTTP idle timeout on an overloaded host.
+        retryUntilSuccess(node::problems);
 
         pollSlowly("all are listed", () -> missedRuns(node).size() == jobs.size());
         assertThat(answer(locks.status("job0")).ledger().fence()).isZero();
