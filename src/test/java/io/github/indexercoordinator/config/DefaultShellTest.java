@@ -45,6 +45,8 @@ final class DefaultShellTest {
                 "false | { grep x || test $? = 1; } | cat && touch uploaded",
                 "false | (grep x || true) | cat && touch uploaded",
                 "false \"$(ls | head -1)\" | cat && touch uploaded",
+                "(grep -q root /etc/passwd && false) | cat && touch uploaded",
+                "false \"$(ls | head -1)\" | cat || exit 1",
                 "cd . && false | head -1",
                 "false | head -1"
             })
@@ -137,6 +139,14 @@ final class DefaultShellTest {
                 "export-orders | grep EU 1>>list.csv || alert",
                 "export-orders | grep EU > /dev/shm/list && upload",
                 "(list | head -1 || create)",
+                "list | LC_ALL=C head -1 || create",
+                "(list | LC_ALL=C head -1 || create)",
+                "f=$(list | head -1) || create | logger",
+                "(f=$(list | head -1) || create) && dump | gzip",
+                "{ f=$(list | head -1) && load; } | logger",
+                "list | head -1 | (load || alert) && clean",
+                "list | head -1 | { grep x || test $? = 1; } && create",
+                "status | (grep dead && restart) | logger",
                 "cd /srv && { list | head -1 || create; }",
                 "( (diff a b | grep x) > changes || alert )",
                 "(export-orders | grep EU) > list.csv && upload",

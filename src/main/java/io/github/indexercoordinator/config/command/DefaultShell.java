@@ -3,7 +3,6 @@ package io.github.indexercoordinator.config.command;
 import io.github.indexercoordinator.config.command.ShellScanner.Kind;
 import io.github.indexercoordinator.config.command.ShellScanner.Token;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +49,8 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
                 .filter(token -> token.kind() != Kind.COMMENT)
                 .toList();
         Deque<Integer> groupStarts = new ArrayDeque<>();
+        // The line with spaces in place of each step whose result an earlier && or || has tested.
+        StringBuilder untested = new StringBuilder(line);
         boolean startsCommand = true;
         boolean hasEnded = false;
         boolean readsScript = false;
@@ -68,11 +69,15 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
                 hasGroup = true;
             } else if (startsCommand && token.is("!", "if", "for", "while", "until", "case")) {
                 return false;
-            } else if (token.is("||")
-                    && !groupStarts.isEmpty()
-                    && isFilteredPipe(line.substring(groupStarts.element(), token.start()))) {
-                return false;
             } else {
+                if (token.is("&&", "||")) {
+                    int start = groupStarts.isEmpty() ? 0 : groupStarts.element();
+                    if (resultIsOfFilteredPipe(untested.substring(start, token.start()))
+                            || (token.is("&&") && isFilteredPipe(untested.substring(0, token.start())))) {
+                        return false;
+                    }
+                    untested.replace(start, token.end(), " ".repeat(token.end() - start));
+                }
                 // -e applies to the steps of a script that . reads, except to the left of && or ||.
                 readsScript = !token.is("&&", "||") && (readsScript || (startsCommand && token.is(".", "source")));
                 hasAlternative |= token.is("||") && groupStarts.isEmpty();
@@ -82,29 +87,12 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
         if (hasAlternative && (hasGroup || ShellLine.commands(line).stream().anyMatch(DefaultShell::selectsLines))) {
             return false;
         }
-        return !readsScript && stepsBeforeAnd(line, tokens).stream().noneMatch(DefaultShell::resultIsOfFilteredPipe);
-    }
-
-    /** The text before each {@code &&}, back to the previous {@code &&} or {@code ||}. */
-    private static List<String> stepsBeforeAnd(String line, List<Token> tokens) {
-        List<String> steps = new ArrayList<>();
-        int start = 0;
-        for (Token token : tokens) {
-            if (token.is("&&")) {
-                steps.add(line.substring(start, token.start()));
-            }
-            if (token.is("&&", "||")) {
-                start = token.end();
-            }
-        }
-        return steps;
+        return !readsScript;
     }
 
     private static boolean resultIsOfFilteredPipe(String step) {
         // An assignment has the exit code of its command substitution, which inherits pipefail.
-        boolean isAssignment =
-                ShellLine.commands(step).stream().flatMap(List::stream).allMatch(word -> word.matches("(?s)\\w+=.*"));
-        if (isAssignment) {
+        if (ShellLine.commands(step).stream().flatMap(List::stream).allMatch(DefaultShell::precedesProgram)) {
             return ShellLine.scripts(step).stream().anyMatch(DefaultShell::isFilteredPipe);
         }
         return isFilteredPipe(step);
@@ -116,8 +104,13 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
     }
 
     private static boolean selectsLines(List<String> command) {
-        List<String> words = command.stream().dropWhile("{"::equals).toList();
+        List<String> words =
+                command.stream().dropWhile(DefaultShell::precedesProgram).toList();
         return CommandWarnings.isSelectingGrep(words)
                 || words.stream().limit(1).map(CommandWarnings::program).anyMatch("head"::equals);
+    }
+
+    private static boolean precedesProgram(String word) {
+        return word.matches("(?s)[{}]|\\w+=.*");
     }
 }
