@@ -19,7 +19,7 @@
 #   until STOP KILL   TERM at STOP, nothing alive after KILL; the first one is awaited before anything starts; STOP 0: stop now
 #   signal NAME       to the command's process group; once the command has exited, it ends the wait for its children
 #   proceed           the reply to "lingering": kill the child processes now; assumed after 2 seconds
-# A line of any other form is skipped: the moments known stay in force. The end of the input means: stop now.
+# Each line must be sent in one write. A line of any other form is skipped: the moments known stay in force. The end of the input means: stop now.
 # Words: "refused" (the first line had passed, nothing was started), or "started PID", and then, only when nothing of the run is
 # alive, "empty CODE [ended] [children]". "ended": the guard stopped the work. "children": it killed child processes that
 # outlived the command, which "lingering" announces shortly before, and "killed NAME..." names. The agents of GnuPG and SSH
@@ -29,7 +29,7 @@
 # Without FIFOs, a TERM to the guard also adds "ended" after the command has exited, because the command probably received it too.
 
 unset INDEXER_GUARD
-g_run=$1 g_grace=$2 g_cgroup=$3 g_fifos=$4 g_part='' g_over='' g_ends=0 g_tick=1 g_now=0 g_stop=0 g_kill=0 g_child=''
+g_run=$1 g_grace=$2 g_cgroup=$3 g_fifos=$4 g_over='' g_ends=0 g_tick=1 g_now=0 g_stop=0 g_kill=0 g_child=''
 g_warned='' g_term='' g_code='' g_signal='' g_spare='' g_agents='' g_group_has_agent=''
 shift 4
 
@@ -78,18 +78,16 @@ g_listen() { # waits for a control line, a short while, at the longest until the
     [ "$g_wait" -ge 10 ] || g_wait=0$g_wait
     case ${BASH_VERSION:-5} in [123].*) g_wait=1 ;; *) g_wait=0.$g_wait ;; esac
     [ "$g_tick" -ge 25 ] || g_tick=$((g_tick + 1))
-    g_line=''
-    if IFS= read -r -t "$g_wait" g_line <&8; then
-        g_take "$g_part$g_line"
-        g_part='' g_ends=0 g_tick=1
+    g_first=''
+    # A timeout within a line can lose its newline (bash) or its start (ash), so the short wait is only for the first character.
+    if IFS= read -r -t "$g_wait" -n 1 g_first <&8 || [ -n "$g_first" ]; then
+        if [ -n "$g_first" ] && IFS= read -r -t 1 g_line <&8; then g_take "$g_first$g_line"; fi
+        g_ends=0 g_tick=1
+    elif read -t 0 <&8; then # nothing came, yet nothing would block: the end, unless something came just now
+        g_ends=$((g_ends + 1))
+        [ "$g_ends" -lt 3 ] || g_deaf
     else
-        g_part=$g_part$g_line # on a busy host the time may be over in the midst of a line; ash drops that, so lines are repeated
-        if read -t 0 <&8; then # nothing came, yet nothing would block: the end, unless something came just now
-            g_ends=$((g_ends + 1))
-            [ "$g_ends" -lt 3 ] || g_deaf
-        else
-            g_ends=0
-        fi
+        g_ends=0
     fi
 }
 
