@@ -73,7 +73,6 @@ final class GuardedRun implements GuardedProcess {
     private volatile @Nullable Ending reportedExit;
 
     private volatile List<String> killedPrograms = List.of();
-    private volatile boolean killedByNode;
 
     GuardedRun(
             GuardedCommand command,
@@ -218,7 +217,9 @@ final class GuardedRun implements GuardedProcess {
     /** Handles the guard's report that all of the run's processes have exited. */
     private void onProcessesExited(Ending ending) {
         if (concluding.compareAndSet(false, true)) {
-            endAfterOutput(ending);
+            // To a guard that was late, processes that the node has killed seem to have ended by themselves.
+            boolean byItself = ending.byItself() && !processes.hasKilled();
+            endAfterOutput(new Ending(ending.exitCode(), byItself, ending.killedChildren()));
         }
     }
 
@@ -276,7 +277,7 @@ final class GuardedRun implements GuardedProcess {
      * because their work may be incomplete.
      */
     private Optional<Ending> resultIfComplete() {
-        if (reportedExit == null || killedByNode || !processes.areGone()) {
+        if (reportedExit == null || processes.hasKilled() || !processes.areGone()) {
             return Optional.empty();
         }
         return Optional.ofNullable(reportedExit);
@@ -386,7 +387,6 @@ final class GuardedRun implements GuardedProcess {
         }
         Duration left = giveUpAt().minus(clock.now());
         if (left.isNegative() || left.isZero()) {
-            killedByNode = true;
             processes.kill();
             after(RESPONSE_TIMEOUT, this::endWithoutGuard);
         } else {

@@ -112,7 +112,7 @@ public final class ProcessTable {
      * The processes in a cgroup. The guard may remove the cgroup during this read, which the kernel allows only if it
      * is empty.
      */
-    private static List<Long> inCgroup(Path cgroup) throws IOException {
+    static List<Long> inCgroup(Path cgroup) throws IOException {
         Path members = cgroup.resolve("cgroup.procs");
         try {
             return Files.readAllLines(members).stream().map(Long::valueOf).toList();

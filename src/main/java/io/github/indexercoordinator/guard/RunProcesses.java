@@ -34,6 +34,7 @@ final class RunProcesses {
     private final Optional<Path> cgroup;
     private final BootClock clock;
     private final Set<Long> sessions = new HashSet<>();
+    private boolean hasKilled;
 
     /** @param mark the environment variable that the run's processes have, as {@code NAME=VALUE} */
     RunProcesses(Path proc, String mark, Optional<Path> cgroup, BootClock clock) {
@@ -77,14 +78,21 @@ final class RunProcesses {
     synchronized void kill() {
         try {
             if (cgroup.isPresent() && Files.exists(cgroup.get())) {
+                hasKilled |= !ProcessTable.inCgroup(cgroup.get()).isEmpty();
                 Files.writeString(cgroup.get().resolve("cgroup.kill"), "1");
             }
             for (long pid : alive(sessions)) {
+                hasKilled = true;
                 ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
             }
         } catch (IOException e) {
             log.debug("cannot kill the processes of a run: {}", e.getMessage());
         }
+    }
+
+    /** Whether {@link #kill} has found a process to kill. */
+    synchronized boolean hasKilled() {
+        return hasKilled;
     }
 
     /**

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kills or suspends the guard itself. The run's processes must still be killed, and their exit confirmed. */
@@ -99,6 +100,39 @@ class GuardLossIT {
             return shell.process().ended().isComplete();
         });
         assertThat(shell.ending()).isEqualTo(new GuardedProcess.Ending(4, true));
+    }
+
+    @Test
+    void runWhoseChildrenTheNodeKilledDidNotEndByItself() throws Exception {
+        GuardedShell shell = new GuardedShell()
+                .grace(Duration.ZERO)
+                .waitForChildren(LONG)
+                .sh("(while kill -0 $$ 2>/dev/null; do sleep 0.05; done; echo alone; exec sleep 600) &")
+                .awaitLine("alone");
+        suspendGuard(shell);
+        shell.process().stop();
+        Waiting.until("the node has killed the child", () -> shell.alive().isEmpty());
+        Waiting.until("the end is reported", () -> {
+            shell.process().extend(GuardedShell.in(LONG, LONG)); // Resumes the guard, which finds no process.
+            return shell.process().ended().isComplete();
+        });
+
+        assertThat(shell.ending().byItself()).isFalse();
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.github.indexercoordinator.guard.GuardHostsIT#hosts")
+    void signalArrivesAlthoughTheGuardsReadHasTimedOut(GuardTools tools) throws Exception {
+        GuardedShell shell = new GuardedShell(new GuardLauncher(tools, GuardedShell.CLOCK))
+                .sh("trap 'exit 4' USR1; echo up; while :; do sleep 0.05; done")
+                .awaitLine("up");
+        suspendGuard(shell);
+        Duration timedOut = GuardedShell.CLOCK.now().plusMillis(300);
+        shell.process().signal("USR1");
+        Waiting.until("the timeout", () -> GuardedShell.CLOCK.now().compareTo(timedOut) > 0);
+        Signal.send("CONT", HostProcesses.guardOf(shell.runId));
+
+        assertThat(shell.ending()).isEqualTo(new Ending(4, true));
     }
 
     @Test
