@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The shell for a line whose job has no {@code shell} setting. That is {@code sh}, unless the line could hide a failure
@@ -72,8 +73,10 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
             } else {
                 if (token.is("&&", "||")) {
                     int start = groupStarts.isEmpty() ? 0 : groupStarts.element();
-                    if (resultIsOfFilteredPipe(untested.substring(start, token.start()))
-                            || (token.is("&&") && isFilteredPipe(untested.substring(0, token.start())))) {
+                    String enclosing = token.is("&&")
+                            ? untested.substring(0, token.start())
+                            : line.substring(start, token.start());
+                    if (resultIsOfFilteredPipe(untested.substring(start, token.start())) || isFilteredPipe(enclosing)) {
                         return false;
                     }
                     untested.replace(start, token.end(), " ".repeat(token.end() - start));
@@ -106,6 +109,13 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
     private static boolean selectsLines(List<String> command) {
         List<String> words =
                 command.stream().dropWhile(DefaultShell::precedesProgram).toList();
+        if (words.stream().limit(1).anyMatch(ShellLine.WRAPPER.asMatchPredicate())) {
+            return IntStream.range(1, words.size()).anyMatch(i -> isFilter(words.subList(i, words.size())));
+        }
+        return isFilter(words);
+    }
+
+    private static boolean isFilter(List<String> words) {
         return CommandWarnings.isSelectingGrep(words)
                 || words.stream().limit(1).map(CommandWarnings::program).anyMatch("head"::equals);
     }
