@@ -17,8 +17,6 @@ public final class CurlCalls {
             Pattern.compile("https?://.*(\\b(ping|hc)\\b|healthchecks|heartbeat|cronitor|nosnch|uptime|/api/push/)");
 
     private static final Pattern BEFORE_PROGRAM = Pattern.compile("(?s)\\w+=.*|if|elif|then|else|while|until|do|[!{]");
-    private static final Pattern WRAPPER =
-            Pattern.compile(ShellLine.WRAPPER.pattern() + "|command|ssh|docker(-compose)?|podman|kubectl");
     private static final Pattern LOOKUP = Pattern.compile("^(command -[vV]|type|hash) ");
     private static final Pattern PREPARATION = Pattern.compile("cd|test|\\[+|sleep|export|set|umask|ulimit|mkdir|echo"
             + "|printf|date|cat|logger|pgrep|pidof|which|source|[.:}]|true|exit|fi|for|done|");
@@ -59,8 +57,8 @@ public final class CurlCalls {
                     .skip(1)
                     .toList();
             boolean direct = arguments.size() == words.size() - 1;
-            boolean wrapped =
-                    WRAPPER.matcher(program()).matches() && arguments.stream().anyMatch(ADDRESS.asPredicate());
+            boolean wrapped = ShellLine.RUNS_PROGRAM.matcher(program()).matches()
+                    && arguments.stream().anyMatch(ADDRESS.asPredicate());
             return direct || wrapped ? arguments : List.of();
         }
 

@@ -6,7 +6,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * The shell for a line whose job has no {@code shell} setting. That is {@code sh}, unless the line could hide a failure
@@ -87,7 +86,7 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
                 startsCommand = token.kind() == Kind.OPERATOR;
             }
         }
-        if (hasAlternative && (hasGroup || ShellLine.commands(line).stream().anyMatch(DefaultShell::selectsLines))) {
+        if (hasAlternative && (hasGroup || LineFilters.anyIn(line))) {
             return false;
         }
         return !readsScript;
@@ -95,32 +94,13 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
 
     private static boolean resultIsOfFilteredPipe(String step) {
         // An assignment has the exit code of its command substitution, which inherits pipefail.
-        if (ShellLine.commands(step).stream().flatMap(List::stream).allMatch(DefaultShell::precedesProgram)) {
+        if (ShellLine.commands(step).stream().flatMap(List::stream).allMatch(LineFilters::precedesProgram)) {
             return ShellLine.scripts(step).stream().anyMatch(DefaultShell::isFilteredPipe);
         }
         return isFilteredPipe(step);
     }
 
     private static boolean isFilteredPipe(String step) {
-        return ShellScanner.scan(step).stream().anyMatch(token -> token.is("|", "|&"))
-                && ShellLine.commands(step).stream().anyMatch(DefaultShell::selectsLines);
-    }
-
-    private static boolean selectsLines(List<String> command) {
-        List<String> words =
-                command.stream().dropWhile(DefaultShell::precedesProgram).toList();
-        if (words.stream().limit(1).anyMatch(ShellLine.WRAPPER.asMatchPredicate())) {
-            return IntStream.range(1, words.size()).anyMatch(i -> isFilter(words.subList(i, words.size())));
-        }
-        return isFilter(words);
-    }
-
-    private static boolean isFilter(List<String> words) {
-        return CommandWarnings.isSelectingGrep(words)
-                || words.stream().limit(1).map(CommandWarnings::program).anyMatch("head"::equals);
-    }
-
-    private static boolean precedesProgram(String word) {
-        return word.matches("(?s)[{}]|\\w+=.*");
+        return ShellScanner.scan(step).stream().anyMatch(token -> token.is("|", "|&")) && LineFilters.anyIn(step);
     }
 }

@@ -20,6 +20,10 @@ public final class ShellLine {
             "(.*/)?(nice|ionice|timeout|time|env|exec|nohup|setsid|stdbuf|sudo|su|runuser|flock|chronic|cronic"
                     + "|run-one|solo|lockrun|setlock|taskset|chrt|nocache|systemd-cat|cronitor|runitor|busybox|xargs)");
 
+    /** A wrapper, or a command that starts a program elsewhere, such as on another host or in a container. */
+    static final Pattern RUNS_PROGRAM =
+            Pattern.compile(WRAPPER.pattern() + "|command|ssh|docker(-compose)?|podman|kubectl");
+
     private static final Pattern SHELL = Pattern.compile("(.*/)?(ba|da|a|k|z)?sh");
     private static final Pattern POSIX_SHELL = Pattern.compile("(.*/)?(da)?sh");
     private static final Pattern OPTION = Pattern.compile("[-+][A-Za-z]+|--[a-z-]*");
