@@ -172,7 +172,12 @@ public record CommandWarnings(
 
     /** Whether the command is a grep that fails without a match, so that a handler after it tests for that match. */
     static boolean isSelectingGrep(List<String> words) {
-        return isQuietGrep(words) || (isGrep(words) && words.stream().noneMatch(INVERTED.asMatchPredicate()));
+        return isGrep(words) && selectsMatches(words);
+    }
+
+    /** Whether these arguments make grep, or a program with the same options, fail without a match. */
+    static boolean selectsMatches(List<String> arguments) {
+        return first(arguments, QUIET).isPresent() || first(arguments, INVERTED).isEmpty();
     }
 
     private static boolean isGrep(List<String> words) {

@@ -94,7 +94,7 @@ public record DefaultShell(Shell shell, Optional<String> refusal) {
 
     private static boolean resultIsOfFilteredPipe(String step) {
         // An assignment has the exit code of its command substitution, which inherits pipefail.
-        if (ShellLine.commands(step).stream().flatMap(List::stream).allMatch(LineFilters::precedesProgram)) {
+        if (ShellLine.commands(step).stream().flatMap(List::stream).allMatch(ShellLine::precedesProgram)) {
             return ShellLine.scripts(step).stream().anyMatch(DefaultShell::isFilteredPipe);
         }
         return isFilteredPipe(step);

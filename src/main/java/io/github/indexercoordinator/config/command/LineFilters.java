@@ -3,7 +3,6 @@ package io.github.indexercoordinator.config.command;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Recognizes commands that may stop reading a pipe early, or whose exit code reports a match. With {@code pipefail},
@@ -11,7 +10,8 @@ import java.util.stream.Stream;
  */
 final class LineFilters {
     private static final Pattern GREP = Pattern.compile("(z|bz|xz|lz|zstd|pcre2?)?[ef]?grep|rg");
-    private static final Pattern SED_QUIT = Pattern.compile("(^|[\\d/$;{!])\\s*[qQ]\\s*\\d*\\s*($|[;}\\n])");
+    private static final Pattern GREP_LIMIT = Pattern.compile("-[a-zA-Z]*m\\d*|--max-count(=.*)?");
+    private static final Pattern SED_QUIT = Pattern.compile("(^|[\\d/$;{!])\\s*+[qQ]\\h*+\\d*+\\h*+($|[;}\\n])");
     private static final Pattern AWK_EXIT = Pattern.compile("\\bexit\\b");
 
     private LineFilters() {}
@@ -21,18 +21,17 @@ final class LineFilters {
         return ShellLine.commands(line).stream().anyMatch(LineFilters::runsFilter);
     }
 
-    /** Whether a word is a brace or an assignment, which the program's name may follow. */
-    static boolean precedesProgram(String word) {
-        return word.matches("(?s)[{}]|\\w+=.*");
-    }
-
     private static boolean runsFilter(List<String> command) {
         List<String> words =
-                command.stream().dropWhile(LineFilters::precedesProgram).toList();
+                command.stream().dropWhile(ShellLine::precedesProgram).toList();
         if (words.isEmpty()) {
             return false;
         }
-        int starts = ShellLine.RUNS_PROGRAM.matcher(words.get(0)).matches() ? words.size() : 1;
+        int starts = ShellLine.RUNS_PROGRAM
+                        .matcher(CommandWarnings.program(words.get(0)))
+                        .matches()
+                ? words.size()
+                : 1;
         return IntStream.range(0, starts).anyMatch(i -> isFilter(words.subList(i, words.size())));
     }
 
@@ -40,8 +39,8 @@ final class LineFilters {
         String program = CommandWarnings.program(words.get(0));
         List<String> arguments = words.subList(1, words.size());
         if (GREP.matcher(program).matches()) {
-            return CommandWarnings.isSelectingGrep(
-                    Stream.concat(Stream.of("grep"), arguments.stream()).toList());
+            return CommandWarnings.selectsMatches(arguments)
+                    || arguments.stream().anyMatch(GREP_LIMIT.asMatchPredicate());
         }
         return switch (program) {
             case "head", "read" -> true;

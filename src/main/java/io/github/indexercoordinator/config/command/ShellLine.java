@@ -54,6 +54,11 @@ public final class ShellLine {
         return SHELL.matcher(program).matches();
     }
 
+    /** Whether a word is a brace or an assignment, which the program's name may follow. */
+    static boolean precedesProgram(String word) {
+        return word.matches("(?s)[{}]|\\w+=.*");
+    }
+
     /**
      * The program that a job's shell line starts first. Empty unless the first word is a literal name or path that is
      * not a shell built-in.
