@@ -71,7 +71,9 @@ public final class ScheduleVerticle extends VerticleBase {
 
     /** {@return the time since the last completed poll, or zero while this verticle is not deployed} Thread-safe. */
     public Duration timeWithoutTick() {
-        return lastTick.map(tick -> clock.now().minus(tick)).orElse(Duration.ZERO);
+        // The clock is read first, so that a pause between the two reads does not count as time without a tick.
+        Duration now = clock.now();
+        return lastTick.filter(tick -> tick.compareTo(now) < 0).map(now::minus).orElse(Duration.ZERO);
     }
 
     /**

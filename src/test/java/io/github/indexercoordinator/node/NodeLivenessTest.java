@@ -3,6 +3,7 @@ package io.github.indexercoordinator.node;
 import static io.github.indexercoordinator.testing.Eventually.eventually;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import ch.qos.logback.classic.Level;
 import io.github.indexercoordinator.config.Configuration;
@@ -38,6 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a node reports a failed scheduler or event loop in its health checks and its log. */
 @Tag("gate")
 final class NodeLivenessTest {
+    /** Runs once, when the thread that has set it next reads the boot clock through the scheduler. */
+    private static final ThreadLocal<Runnable> BEFORE_CLOCK_READ = new ThreadLocal<>();
+
     /** Has more event loops than a node uses, so that a test can shut down an unused loop and still send requests. */
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(32));
 
@@ -55,8 +59,8 @@ final class NodeLivenessTest {
                         .formatted(Ports.free()));
         Configuration configuration = new ConfigurationLoader(Map.of(), folder, List.of(), () -> "web1").load(file);
         InstantSource wallClock = this::wallTime;
-        HostResources host = new HostResources(
-                () -> skipped.plusNanos(System.nanoTime()), wallClock.withZone(ZoneOffset.UTC), new ScriptedLauncher());
+        HostResources host =
+                new HostResources(this::bootTime, wallClock.withZone(ZoneOffset.UTC), new ScriptedLauncher());
         node = new NodeVerticle(configuration, host, new Secret("token"));
         vertx.deployVerticle(node).await(20, SECONDS);
         eventually("the node is ready", node::isReady);
@@ -100,6 +104,24 @@ final class NodeLivenessTest {
 
     @Test
     void nodeStaysLiveAfterItsSchedulerIsUndeployed() throws Exception {
+        undeploySchedulerAndSkipAnHour();
+
+        assertThat(status("live")).isEqualTo(200);
+        assertThat(errors()).isEmpty();
+    }
+
+    @Test
+    void nodeStaysLiveIfItsSchedulerIsUndeployedDuringACheck() {
+        BEFORE_CLOCK_READ.set(() -> assertThatNoException().isThrownBy(this::undeploySchedulerAndSkipAnHour));
+
+        boolean ready = node.isReady();
+
+        assertThat(skipped).hasHours(1);
+        assertThat(errors()).isEmpty();
+        assertThat(ready).isTrue();
+    }
+
+    private void undeploySchedulerAndSkipAnHour() throws Exception {
         String scheduler = ((VertxInternal) vertx)
                 .deploymentManager().deployments().stream()
                         .filter(deployed -> deployed.deployment().identifier().contains("ScheduleVerticle"))
@@ -107,16 +129,21 @@ final class NodeLivenessTest {
                         .orElseThrow()
                         .id();
         vertx.undeploy(scheduler).await(20, SECONDS);
-
         skipped = Duration.ofHours(1);
-
-        assertThat(status("live")).isEqualTo(200);
-        assertThat(errors()).isEmpty();
     }
 
     private void failTicks() throws Exception {
         ticksFail = true;
         eventually("a tick has failed", () -> failedTicks.get() > 0);
+    }
+
+    private Duration bootTime() {
+        Runnable action = BEFORE_CLOCK_READ.get();
+        if (action != null && isCalledByScheduler()) {
+            BEFORE_CLOCK_READ.remove();
+            action.run();
+        }
+        return skipped.plusNanos(System.nanoTime());
     }
 
     private Instant wallTime() {
