@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.github.indexercoordinator.config.host.ThreadLifetime;
 import io.github.indexercoordinator.guard.GuardedProcess.Ending;
 import io.github.indexercoordinator.testing.Signal;
 import io.vertx.core.Future;
@@ -13,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +30,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("gate")
 class GuardLossIT {
     private static final Duration LONG = Duration.ofSeconds(60);
+
+    /**
+     * Linux sends a guard its parent-death signal, SIGCONT, when the thread that started it exits. Unless a node is
+     * running, that thread may exit as soon as it is idle, which would resume a guard that a test has suspended.
+     */
+    @BeforeAll
+    static void keepIdleThreads() {
+        ThreadLifetime.retain();
+    }
+
+    @AfterAll
+    static void releaseThreads() {
+        ThreadLifetime.release();
+    }
 
     @ParameterizedTest
     @ValueSource(
