@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class JavaUpdateIT {
     private static final String JAR = ClassArchive.JAR.toAbsolutePath().toString();
     private static final String ADVICE = "Java was updated while this application was running; restart the application";
+    private static final String STARTED = "msg=started";
 
     private final List<String> webhooks = new CopyOnWriteArrayList<>();
     private final HttpsServer receiver =
@@ -66,6 +67,7 @@ final class JavaUpdateIT {
         public static void main(String[] arguments) {
             var unused =
                     EmbeddedNode.builder().file(Path.of("node.yaml")).start().await();
+            System.out.println(STARTED);
         }
     }
 
@@ -180,7 +182,7 @@ final class JavaUpdateIT {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
                 .start();
-        awaitLog("locks are kept in memory");
+        awaitLog(STARTED); // The first run can begin while the node is still starting and loading the JDK's libraries.
         eventually("the first run has started", () -> Files.exists(folder.resolve("running")));
         assertThat(webhooks).isEmpty();
 
