@@ -10,8 +10,9 @@ import java.util.stream.IntStream;
  */
 final class LineFilters {
     private static final Pattern GREP = Pattern.compile("(z|bz|xz|lz|zstd|pcre2?)?[ef]?grep|rg");
-    private static final Pattern GREP_LIMIT = Pattern.compile("-[a-zA-Z]*m\\d*|--max-count(=.*)?");
-    private static final Pattern SED_QUIT = Pattern.compile("(^|[\\d/$;{!])\\s*+[qQ]\\h*+\\d*+\\h*+($|[;}\\n])");
+    private static final Pattern GREP_STOPS_EARLY =
+            Pattern.compile("-[a-zA-Z]*m\\d*|--max(-count)?(=.*)?|-[a-df-zA-Z]*[lL][a-zA-Z]*|--files-with.*");
+    private static final Pattern SED_QUIT = Pattern.compile("(^|[\\d/$;{!])\\s*+[qQ]\\h*+\\d*+\\h*+($|[;}#\\n])");
     private static final Pattern AWK_EXIT = Pattern.compile("\\bexit\\b");
 
     private LineFilters() {}
@@ -40,7 +41,7 @@ final class LineFilters {
         List<String> arguments = words.subList(1, words.size());
         if (GREP.matcher(program).matches()) {
             return CommandWarnings.selectsMatches(arguments)
-                    || arguments.stream().anyMatch(GREP_LIMIT.asMatchPredicate());
+                    || arguments.stream().anyMatch(GREP_STOPS_EARLY.asMatchPredicate());
         }
         return switch (program) {
             case "head", "read" -> true;
