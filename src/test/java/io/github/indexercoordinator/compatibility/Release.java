@@ -24,7 +24,7 @@ enum Release {
     V1_0("ac0e0866"),
     V1_1("9f80b0a9"),
     V1_2("558bfb43"),
-    V2_0("d289f407");
+    V2_0("ebf887c7");
 
     /**
      * The release before the POM's version. It is the only one whose programs the tests run. The others are tested from

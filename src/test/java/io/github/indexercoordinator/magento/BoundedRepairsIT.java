@@ -328,7 +328,7 @@ final class BoundedRepairsIT extends ManualReindexFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cd60c2c9", "ac0e0866", "9f80b0a9", "558bfb43", "d289f407"})
+    @ValueSource(strings = {"cd60c2c9", "ac0e0866", "9f80b0a9", "558bfb43", "ebf887c7"})
     void repairRecordedByAnEarlierReleaseIsCarriedOut(String release) throws Exception {
         sql(Files.readString(Path.of("src/test/releases", release, "magento-repair.sql")));
 

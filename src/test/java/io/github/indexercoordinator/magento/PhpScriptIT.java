@@ -39,7 +39,7 @@ final class PhpScriptIT extends PhpScriptFixture {
             "ac0e0866",
             "9f80b0a9",
             "558bfb43",
-            "d289f407");
+            "ebf887c7");
 
     @Test
     void magentosOwnJobRunsInTheEnvironmentOfCron() throws Exception {

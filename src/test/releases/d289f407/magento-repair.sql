@@ -1,2 +1,0 @@
-INSERT INTO m2_flag VALUES ('indexer_coordinator_outdated_catalog_product_price', '{"id":"e255486739f83f83","standing":["cataloginventory_stock"],"causes":{"cataloginventory_stock":"cataloginventory_stock"},"seen":{"cataloginventory_stock":["working\\/2026-11-01 00:00:00"]}}');
-INSERT INTO m2_flag VALUES ('indexer_coordinator_rebuild_catalog_product_price', '{"rows":[],"indexer":"catalog_product_price","indexerStamp":"invalid\\/2026-11-01 00:00:00","viewStamp":"idle\\/0\\/2026-11-01 00:00:00"}');

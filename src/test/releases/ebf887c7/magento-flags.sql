@@ -1,0 +1,10 @@
+INSERT INTO m2_flag VALUES ('indexer_coordinator_days', '{"1":"2030-01-01"}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_jobs', '{"first":3660}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_links', '{"1":2136580865,"100":3857146592}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_links_state', '{"due":false,"time":3660,"newest":200,"lastLinks":"","confirmed":true}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_purge', '{"tags":["cat_p_1"],"categoriesPurgedAt":0,"sent":0,"view":"grid_view","version":0,"head":1,"tables":[]}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{"indexers":["catalogrule_rule","cataloginventory_stock","catalog_product_price","customer_grid"],"customWalkers":["catalogrule_rule","cataloginventory_stock","catalog_product_price","grid_view"],"searchChecked":true,"searchReplacesInOneRequest":false,"unclearableCaches":[],"forksDropLocks":false,"fingerprint":"f20d6cc39718fa7c62364f6e5b7fcea6","fileCache":false,"nextJob":3660}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_unpurged_catalog_product_price', '{"since":1799542461}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_cataloginventory_stock', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalog_product_price', '{"processed":1,"requeued":0,"outdated":[],"stamp":"idle\\/1\\/2027-01-10 00:54:21","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_grid_view', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');

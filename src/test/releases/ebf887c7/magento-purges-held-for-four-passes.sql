@@ -1,0 +1,59 @@
+-- var/trace:index catalog_product_attribute 201,<299 x index catalog_product_attribute 202+>,<500 x index catalog_product_attribute 701+>,<300 x index catalog_product_category 201+>,<500 x index catalog_product_category 701+>,<1200 x index catalog_product_price 1+>,<300 x index catalogrule_product 201+>,<500 x index catalogrule_product 701+>,index catalogsearch_fulltext 1
+DELETE FROM m2_catalogrule_product_cl;
+INSERT INTO m2_catalogrule_product_cl VALUES
+('800', '950')
+;
+ALTER TABLE m2_catalogrule_product_cl AUTO_INCREMENT = 801;
+DELETE FROM m2_catalogsearch_fulltext_cl;
+INSERT INTO m2_catalogsearch_fulltext_cl VALUES
+<250 x ('1+', '1+')>,<250 x ('251+', '951+')>,<250 x ('501+', '251+')>,<250 x ('751+', '701+')>,<200 x ('1001+', '501+')>
+;
+ALTER TABLE m2_catalogsearch_fulltext_cl AUTO_INCREMENT = 1201;
+DELETE FROM m2_catalog_product_attribute_cl;
+INSERT INTO m2_catalog_product_attribute_cl VALUES
+('800', '950')
+;
+ALTER TABLE m2_catalog_product_attribute_cl AUTO_INCREMENT = 801;
+DELETE FROM m2_catalog_product_category_cl;
+INSERT INTO m2_catalog_product_category_cl VALUES
+('800', '950'),<200 x ('801+', '501+')>
+;
+ALTER TABLE m2_catalog_product_category_cl AUTO_INCREMENT = 1001;
+DELETE FROM m2_catalog_product_price_cl;
+INSERT INTO m2_catalog_product_price_cl VALUES
+('700', '700')
+;
+ALTER TABLE m2_catalog_product_price_cl AUTO_INCREMENT = 2048;
+DELETE FROM m2_flag;
+INSERT INTO m2_flag VALUES ('indexer_coordinator_days', '{"1":"2030-01-01","2":"2030-01-01"}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_failed_catalogsearch_fulltext', '{"rows":{"1":1,<249 x "2+":1>,<250 x "951+":1>,<250 x "251+":1>,<250 x "701+":1>,<199 x "501+":1>,"700":1},"tags":[]}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_links', '{"1":2136580865,"100":3857146592}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_links_state', '{"due":true,"time":<now-1s>,"newest":200,"lastLinks":"","confirmed":true}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_own_rows_catalogrule_product_cl', '{"ranges":[[1,300],[301,800]]}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_own_rows_catalogsearch_fulltext_cl', '{"ranges":[[1,500],[501,1000],[1001,1200]]}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_own_rows_catalog_product_attribute_cl', '{"ranges":[[1,300],[301,800]]}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_own_rows_catalog_product_category_cl', '{"ranges":[[1,300],[301,800],[801,1000]]}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_pass_test', '{"43833159-d3e3-42a5-a9d9-253340252a30":"[indexer-coordinator-pass:last 1 eyJoZWxkIjp0cnVlLCJoZWxkUmVidWlsZHMiOltdLCJwdXJnZWQiOmZhbHNlLCJiZWhpbmQiOlsiY2F0YWxvZ3NlYXJjaF9mdWxsdGV4dCJdLCJ2aWV3IjpudWxsLCJ2aWV3cyI6eyJjYXRhbG9nX3Byb2R1Y3RfY2F0ZWdvcnkiOnRydWUsImNhdGFsb2dydWxlX3Byb2R1Y3QiOnRydWUsImNhdGFsb2dfcHJvZHVjdF9wcmljZSI6dHJ1ZSwiY2F0YWxvZ19wcm9kdWN0X2F0dHJpYnV0ZSI6dHJ1ZSwiY2F0YWxvZ3NlYXJjaF9mdWxsdGV4dCI6ZmFsc2V9fQ==]"}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_purge', '{"tags":["all_customer_grid",<250 x "cat_p_1+">,<250 x "cat_p_951+">,<250 x "cat_p_251+">,<250 x "cat_p_701+">,<199 x "cat_p_501+">,"cat_p_700"],"categoriesPurgedAt":0,"sent":0}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{"indexers":["catalogrule_rule","cataloginventory_stock","catalog_product_price","customer_grid","catalogrule_product","catalog_product_category","catalog_category_product","catalog_product_attribute","inventory","catalogsearch_fulltext"],"customWalkers":[],"searchChecked":true,"searchReplacesInOneRequest":true,"unclearableCaches":[],"forksDropLocks":false,"fingerprint":"9c55f04797be6c09433bf4d8cbff0f33","fileCache":false,"nextJob":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_search_outage', '{"since":<now-1s>,"listingsDue":true,"listingsPurgedAt":0}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_unsalable', '{"websites":{"1":[1],"2":[2]},"rebuilds":"valid\\/2026-11-01 00:00:00 valid\\/2026-11-01 00:00:00 <creation of the stock tables>"}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_cataloginventory_stock', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalogrule_product', '{"processed":800,"requeued":0,"outdated":[],"stamp":"idle\\/800\\/<now+0utc>","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalogsearch_fulltext', '{"processed":0,"requeued":1200,"outdated":[],"stamp":"","postponedSince":<now+0s>,"lastingError":null,"requeuedRows":[[1,500,1],[501,1000,1],[1001,1200,1]]}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalog_category_product', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalog_product_attribute', '{"processed":800,"requeued":0,"outdated":[],"stamp":"idle\\/800\\/<now+0utc>","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalog_product_category', '{"processed":800,"requeued":0,"outdated":[],"stamp":"idle\\/800\\/<now+0utc>","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalog_product_price', '{"processed":700,"requeued":0,"outdated":[],"stamp":"idle\\/700\\/<now+0utc>","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_grid_view', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_inventory', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+DELETE FROM m2_indexer_state;
+INSERT INTO m2_indexer_state VALUES
+('1', 'design_config_grid', 'valid', '2026-11-01 00:00:00', ''),('2', 'customer_grid', 'valid', '<now-1utc>', ''),('3', 'catalog_category_product', 'valid', '2026-11-01 00:00:00', ''),('4', 'catalog_product_category', 'valid', '2026-11-01 00:00:00', ''),('5', 'catalogrule_rule', 'valid', '2026-11-01 00:00:00', ''),('6', 'catalog_product_attribute', 'valid', '2026-11-01 00:00:00', ''),('7', 'cataloginventory_stock', 'valid', '2026-11-01 00:00:00', ''),('8', 'inventory', 'valid', '2026-11-01 00:00:00', ''),('9', 'catalogrule_product', 'valid', '2026-11-01 00:00:00', ''),('10', 'catalog_product_price', 'valid', '2026-11-01 00:00:00', ''),('11', 'catalogsearch_fulltext', 'valid', '2026-11-01 00:00:00', '')
+;
+ALTER TABLE m2_indexer_state AUTO_INCREMENT = 12;
+DELETE FROM m2_mview_state;
+INSERT INTO m2_mview_state VALUES
+('1', 'design_config_dummy', 'disabled', 'idle', '2026-11-01 00:00:00', NULL),('2', 'grid_view', 'enabled', 'idle', '<now-1utc>', '0'),('3', 'catalog_category_product', 'enabled', 'idle', '2026-11-01 00:00:00', NULL),('4', 'catalog_product_category', 'enabled', 'idle', '<now+0utc>', '800'),('5', 'catalogrule_rule', 'disabled', 'idle', '2026-11-01 00:00:00', NULL),('6', 'catalog_product_attribute', 'enabled', 'idle', '<now+0utc>', '800'),('7', 'cataloginventory_stock', 'enabled', 'idle', '2026-11-01 00:00:00', NULL),('8', 'inventory', 'enabled', 'idle', '2026-11-01 00:00:00', NULL),('9', 'catalogrule_product', 'enabled', 'idle', '<now+0utc>', '800'),('10', 'catalog_product_price', 'enabled', 'idle', '<now+0utc>', '700'),('11', 'catalogsearch_fulltext', 'enabled', 'idle', '<now+0utc>', NULL)
+;
+ALTER TABLE m2_mview_state AUTO_INCREMENT = 16;

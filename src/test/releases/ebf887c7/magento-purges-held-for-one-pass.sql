@@ -1,0 +1,47 @@
+-- var/trace:index catalog_product_price 1,<249 x index catalog_product_price 2+>,<250 x index catalog_product_price 951+>,index catalogsearch_fulltext 1
+DELETE FROM m2_catalogsearch_fulltext_cl;
+INSERT INTO m2_catalogsearch_fulltext_cl VALUES
+<250 x ('1+', '1+')>,<250 x ('251+', '951+')>
+;
+ALTER TABLE m2_catalogsearch_fulltext_cl AUTO_INCREMENT = 501;
+DELETE FROM m2_catalog_product_category_cl;
+INSERT INTO m2_catalog_product_category_cl VALUES
+<50 x ('1+', '201+')>,<250 x ('51+', '951+')>
+;
+ALTER TABLE m2_catalog_product_category_cl AUTO_INCREMENT = 301;
+DELETE FROM m2_catalog_product_price_cl;
+INSERT INTO m2_catalog_product_price_cl VALUES
+<701 x ('250+', '250+')>
+;
+ALTER TABLE m2_catalog_product_price_cl AUTO_INCREMENT = 2048;
+DELETE FROM m2_flag;
+INSERT INTO m2_flag VALUES ('indexer_coordinator_days', '{"1":"2030-01-01","2":"2030-01-01"}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_failed_catalogsearch_fulltext', '{"rows":{"1":1,<249 x "2+":1>,<249 x "951+":1>,"1200":1},"tags":[]}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_links', '{"1":2136580865,"100":3857146592}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_links_state', '{"due":true,"time":<now+0s>,"newest":200,"lastLinks":"","confirmed":true}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_own_rows_catalogsearch_fulltext_cl', '{"ranges":[[1,500]]}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_own_rows_catalog_product_category_cl', '{"ranges":[[1,300]]}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_progress', '{"time":<now+0s>,"views":{"catalog_product_price":{"remaining":700,"seconds":1}}}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_purge', '{"tags":["all_customer_grid",<250 x "cat_p_1+">,<249 x "cat_p_951+">,"cat_p_1200"],"categoriesPurgedAt":0,"sent":0}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_report', '{"indexers":["catalogrule_rule","cataloginventory_stock","catalog_product_price","customer_grid","catalogrule_product","catalog_product_category","catalog_category_product","catalog_product_attribute","inventory","catalogsearch_fulltext"],"customWalkers":[],"searchChecked":true,"searchReplacesInOneRequest":true,"unclearableCaches":[],"forksDropLocks":false,"fingerprint":"9c55f04797be6c09433bf4d8cbff0f33","fileCache":false,"nextJob":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_search_outage', '{"since":<now+0s>,"listingsDue":true,"listingsPurgedAt":0}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_unsalable', '{"websites":{"1":[1],"2":[2]},"rebuilds":"valid\\/2026-11-01 00:00:00 valid\\/2026-11-01 00:00:00 <creation of the stock tables>"}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_cataloginventory_stock', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalogrule_product', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalogsearch_fulltext', '{"processed":0,"requeued":500,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null,"requeuedRows":[[1,500,1]]}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalog_category_product', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalog_product_attribute', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalog_product_category', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_catalog_product_price', '{"processed":250,"requeued":0,"outdated":[],"stamp":"idle\\/250\\/<now+0utc>","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_grid_view', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+INSERT INTO m2_flag VALUES ('indexer_coordinator_view_inventory', '{"processed":0,"requeued":0,"outdated":[],"stamp":"","postponedSince":null,"lastingError":null}');
+DELETE FROM m2_indexer_state;
+INSERT INTO m2_indexer_state VALUES
+('1', 'design_config_grid', 'valid', '2026-11-01 00:00:00', ''),('2', 'customer_grid', 'valid', '<now+0utc>', ''),('3', 'catalog_category_product', 'valid', '2026-11-01 00:00:00', ''),('4', 'catalog_product_category', 'valid', '2026-11-01 00:00:00', ''),('5', 'catalogrule_rule', 'valid', '2026-11-01 00:00:00', ''),('6', 'catalog_product_attribute', 'valid', '2026-11-01 00:00:00', ''),('7', 'cataloginventory_stock', 'valid', '2026-11-01 00:00:00', ''),('8', 'inventory', 'valid', '2026-11-01 00:00:00', ''),('9', 'catalogrule_product', 'valid', '2026-11-01 00:00:00', ''),('10', 'catalog_product_price', 'valid', '2026-11-01 00:00:00', ''),('11', 'catalogsearch_fulltext', 'valid', '2026-11-01 00:00:00', '')
+;
+ALTER TABLE m2_indexer_state AUTO_INCREMENT = 12;
+DELETE FROM m2_mview_state;
+INSERT INTO m2_mview_state VALUES
+('1', 'design_config_dummy', 'disabled', 'idle', '2026-11-01 00:00:00', NULL),('2', 'grid_view', 'enabled', 'idle', '<now+0utc>', '0'),('3', 'catalog_category_product', 'enabled', 'idle', '2026-11-01 00:00:00', NULL),('4', 'catalog_product_category', 'enabled', 'idle', '2026-11-01 00:00:00', NULL),('5', 'catalogrule_rule', 'disabled', 'idle', '2026-11-01 00:00:00', NULL),('6', 'catalog_product_attribute', 'enabled', 'idle', '2026-11-01 00:00:00', NULL),('7', 'cataloginventory_stock', 'enabled', 'idle', '2026-11-01 00:00:00', NULL),('8', 'inventory', 'enabled', 'idle', '2026-11-01 00:00:00', NULL),('9', 'catalogrule_product', 'enabled', 'idle', '2026-11-01 00:00:00', NULL),('10', 'catalog_product_price', 'enabled', 'idle', '<now+0utc>', '250'),('11', 'catalogsearch_fulltext', 'enabled', 'idle', '<now+0utc>', NULL)
+;
+ALTER TABLE m2_mview_state AUTO_INCREMENT = 16;
