@@ -13,6 +13,7 @@ import io.github.indexercoordinator.lock.LockStatus;
 import io.github.indexercoordinator.lock.OutageMarks;
 import io.github.indexercoordinator.testing.NotificationSink;
 import io.vertx.core.json.JsonObject;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,7 +65,7 @@ final class DroppedRunsIT {
         JarNode node = start("web1", Release.CURRENT_JAR, links.yaml(stores, setup) + define(jobs));
 
         dropTriggers(node, jobs);
-        pollSlowly("every store has every miss", () -> areStored(locks, jobs));
+        awaitStored(locks, jobs, node);
         node.kill();
         node.start(Release.CURRENT_JAR);
         // A request waits for the node's first report, which can outlast the HTTP idle timeout on an overloaded host.
@@ -82,10 +83,10 @@ final class DroppedRunsIT {
         LockOperations locks = connect(Setup.MYSQL);
         String settings = links.yaml(stores, Setup.MYSQL) + define(List.of("a"));
         JarNode old = start("web1", Release.LAST.jar(), settings);
-        start("web2", Release.CURRENT_JAR, settings);
+        JarNode current = start("web2", Release.CURRENT_JAR, settings);
 
         dropTriggers(old, List.of("a"));
-        pollSlowly("the new node has copied the miss", () -> areStored(locks, List.of("a")));
+        awaitStored(locks, List.of("a"), current);
         old.start(Release.CURRENT_JAR);
 
         pollSlowly("it is still listed", () -> missedRuns(old).equals(List.of("missed-run a")));
@@ -137,24 +138,31 @@ final class DroppedRunsIT {
 
     private void dropTriggers(JarNode node, List<String> jobs) throws Exception {
         links.cut(Setup.BOTH);
-        List<Callable<Integer>> requests = jobs.stream()
-                .<Callable<Integer>>map(job ->
-                        () -> node.http("POST", "/api/triggers/" + job, "").statusCode())
+        List<Callable<HttpResponse<String>>> requests = jobs.stream()
+                .<Callable<HttpResponse<String>>>map(job -> () -> node.http("POST", "/api/triggers/" + job, ""))
                 .toList();
-        for (var status : clients.invokeAll(requests)) {
-            assertThat(status.get()).isEqualTo(503);
+        for (var response : clients.invokeAll(requests)) {
+            assertThat(response.get().statusCode()).isEqualTo(503);
+            // An undecided trigger also gets 503, but it can still run when the stores return.
+            assertThat(new JsonObject(response.get().body()).getMap()).containsEntry("reason", "unavailable");
         }
         links.restore();
     }
 
-    private static boolean areStored(LockOperations locks, List<String> jobs) {
-        for (String job : jobs) {
-            LockStatus status = answer(locks.status(job));
-            if (OutageMarks.missIn(status.ledger()).isEmpty() || OutageMarks.areUnstored(status, status.ledger())) {
-                return false;
-            }
+    private static void awaitStored(LockOperations locks, List<String> jobs, JarNode writer) throws Exception {
+        try {
+            pollSlowly("every store has every miss", () -> jobs.stream().allMatch(job -> isStored(locks, job)));
+        } catch (AssertionError timeout) {
+            List<String> missing =
+                    jobs.stream().filter(job -> !isStored(locks, job)).toList();
+            String state = "no miss is stored for %s.\nThe node's problems: %s\nIts log:\n%s";
+            throw new AssertionError(state.formatted(missing, writer.problems(), writer.log()), timeout);
         }
-        return true;
+    }
+
+    private static boolean isStored(LockOperations locks, String job) {
+        LockStatus status = answer(locks.status(job));
+        return OutageMarks.missIn(status.ledger()).isPresent() && !OutageMarks.areUnstored(status, status.ledger());
     }
 
     private static List<String> missedRuns(JarNode node) throws Exception {
